@@ -217,7 +217,7 @@ final class PangTest {
         @Test
         void unknownName() throws Exception {
             assertThat(wrong(doctor("nobody@h2", "chaos")))
-                    .contains("no peer knows nobody@h2", "node 'nobody' is not running on h2")
+                    .contains("no peer knows nobody@h2", "node 'nobody' is not registered at port")
                     .contains("?     cookie: not checked");
         }
 

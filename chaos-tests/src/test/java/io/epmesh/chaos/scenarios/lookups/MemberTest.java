@@ -451,6 +451,26 @@ final class MemberTest {
         assertThat(shell(h3, script)).contains("{lookup,");
     }
 
+    @Test
+    void commandsOnTheMembersHost_checkTheListedPeers_andSendEpmdNoGarbage() throws Exception {
+        Peer.start(h1, readers()).awaitHttp();
+        String script =
+                """
+                log=$(mktemp); epmd 2>"$log" & epmd=$!
+                until epmd -names >/dev/null 2>&1; do sleep 0.1; done
+                export EPMESH_PEER=%s,%s
+                eval "$(epmesh env --client)"
+                erl -sname db -noinput -s erlang halt
+                epmesh doctor
+                kill $epmd; cat "$log"; rm "$log"
+                """
+                        .formatted(h1.address(), hosts.host(2).address());
+        assertThat(shell(h3, script))
+                .contains("ok    peer %s: answers".formatted(h1.address()))
+                .contains("WRONG peer " + hosts.host(2).address())
+                .doesNotContain("takeover", "garbage");
+    }
+
     /// The setting that lets h3 read the mesh while no mapping leads to it.
     private String readers() {
         return "\nmesh-read-allow = peers,mapped," + h3.address();

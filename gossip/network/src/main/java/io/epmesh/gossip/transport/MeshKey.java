@@ -31,7 +31,6 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import javax.crypto.KDF;
 import javax.crypto.Mac;
@@ -188,14 +187,6 @@ public final class MeshKey {
         socket.setEnabledProtocols(new String[] {PROTOCOL});
         socket.setEnabledCipherSuites(SUITES.toArray(String[]::new));
         socket.setNeedClientAuth(true);
-    }
-
-    /// {@return why Java's own TLS is used, which is slower and takes more memory; empty if the
-    /// native library is used}
-    public static Optional<String> withoutNative() {
-        return OpenSsl.isAvailable()
-                ? Optional.empty()
-                : Optional.of(String.valueOf(OpenSsl.unavailabilityCause().getMessage()));
     }
 
     private static SslProvider provider() {

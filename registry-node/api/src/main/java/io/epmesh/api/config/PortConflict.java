@@ -45,18 +45,6 @@ public record PortConflict(String text, String advice, boolean isBlocking) {
         return Optional.of(new PortConflict(text, advice(peer), false));
     }
 
-    /// Returns a general hint about conflicts that cannot be detected, because a node that finds no
-    /// free port exits at once. Empty if the peer does not use the default ports, which nodes
-    /// commonly use too.
-    public static Optional<String> hint(Configuration peer) {
-        if (base(peer) != PortBase.USUAL || peer.gossip().port() != PortBase.USUAL) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                "this peer needs %s; if a node exits with eaddrinuse, %s"
-                        .formatted(list(held(peer)), advice(peer)));
-    }
-
     private static Map<ConfigurationKey, InetSocketAddress> held(Configuration peer) {
         Map<ConfigurationKey, InetSocketAddress> held = PortBase.ports(peer);
         if (!peer.relay().isOn()) {

@@ -50,13 +50,6 @@ class PortBaseTest {
     }
 
     @Test
-    void hint_onlyAtTheUsualBase_explainsEaddrinuse() throws Exception {
-        assertThat(PortConflict.hint(of(Map.of())).orElseThrow())
-                .contains("4370 (gossip-port)", "eaddrinuse", "port-base = 14370");
-        assertThat(PortConflict.hint(of(Map.of("EPMESH_PORT_BASE", "14370")))).isEmpty();
-    }
-
-    @Test
     void ofPort_onlyAmongOrRightAfterThePeersPorts_isAConflict() throws Exception {
         assertThat(PortConflict.ofPort(of(Map.of()), "a", 4374)).isPresent();
         assertThat(PortConflict.ofPort(of(Map.of()), "a", 4375)).isEmpty();

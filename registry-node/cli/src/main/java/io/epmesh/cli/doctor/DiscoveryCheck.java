@@ -71,11 +71,5 @@ final class DiscoveryCheck {
                         .map(InetAddress::getHostAddress)
                         .sorted(NaturalOrder.TEXTS)
                         .collect(Collectors.joining(", ", name + " is ", "")));
-        results.note(
-                "nodes",
-                "only inet_res finds this name, in nodes with 'epmesh env'",
-                "it stands for nodes called '%s' anywhere in the mesh: give each cluster its own"
-                                .formatted(nodes)
-                        + " node name, or its own mesh");
     }
 }

@@ -1,6 +1,7 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.api.config.HostAliases;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.terminal.Words;
@@ -72,9 +73,13 @@ record EpmdLookup(RouteProber prober, MeshKnowledge known, Inspector inspector) 
                             "start the node; if it runs, add it: " + Words.addNode(node));
             case EpmdResult.NotFound() ->
                     wrong(
-                            "node '%s' is not running on %s; other nodes there: %s"
-                                    .formatted(node.name(), node.host(), otherNodes(epmd)),
-                            "start it, or check its name");
+                            "node '%s' is not registered at port %d of %s; other nodes there: %s"
+                                    .formatted(
+                                            node.name(),
+                                            prober.epmdPort,
+                                            node.host(),
+                                            otherNodes(epmd)),
+                            "start it; if it runs, check its name and its ERL_EPMD_PORT");
             case EpmdResult.Ignored() ->
                     wrong(
                             "the epmd of %s does not answer this host".formatted(node.host()),
@@ -82,13 +87,23 @@ record EpmdLookup(RouteProber prober, MeshKnowledge known, Inspector inspector) 
             case EpmdResult.Unavailable(String reason) ->
                     wrong(
                             "port %d of %s: %s".formatted(prober.epmdPort, node.host(), reason),
-                            closedAdvice());
+                            closedAdvice(host));
         };
     }
 
-    private String closedAdvice() {
+    private String closedAdvice(InetAddress host) {
+        List<InetAddress> bound =
+                inspector.isOwn(host) ? inspector.bound(prober.epmdPort) : List.of();
+        if (!bound.isEmpty()
+                && bound.stream().noneMatch(it -> it.isAnyLocalAddress() || it.equals(host))) {
+            return "that port listens only on %s: add %s to epmd-address, or to ListenStream of epmesh.socket if systemd holds it; or %s"
+                    .formatted(
+                            bound.stream().map(Addresses::text).collect(Collectors.joining(", ")),
+                            Addresses.text(host),
+                            Words.USE_CLIENT);
+        }
         if (known.peerOfHost().filter(it -> it.state() == PeerEntry.State.UP).isPresent()) {
-            return "the peer there runs, so open or forward that port to this host, or "
+            return "the peer there runs: check its epmd-address, and the firewall; or "
                     + Words.USE_CLIENT;
         }
         return known.peerOfHost().isPresent()

@@ -6,13 +6,11 @@ import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.Obstacle;
 import io.epmesh.api.config.Setting;
 import io.epmesh.cli.doctor.inspection.Inspector;
-import io.epmesh.cli.doctor.inspection.Namespaces;
 import io.epmesh.cli.doctor.inspection.PortOccupant;
 import io.epmesh.cli.doctor.peers.PeerCheck;
 import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.cli.terminal.Words;
-import io.epmesh.gossip.Limits;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.PeerEntry;
@@ -44,7 +42,8 @@ final class HostCheck {
     }
 
     List<CheckResult> run() {
-        PortOccupant occupant = inspector.atPort(configuration.epmd().port());
+        int port = configuration.epmd().port();
+        PortOccupant occupant = inspector.atPort(port);
         // Report unreachable relay ports first, because they may cause other failures.
         List<PeerEntry> peers = occupant instanceof PortOccupant.Peer it ? it.peers() : List.of();
         List<ClosedRelayPort> closed = ClosedRelayPort.among(peers, inspector);
@@ -68,33 +67,20 @@ final class HostCheck {
         if (occupant instanceof PortOccupant.Peer peer) {
             exposure(peer);
             Owners owners = new Owners(peer.peers());
-            results.attempt(
-                    "conflict",
-                    new NameConflicts(configuration.epmd().port(), owners, inspector, results)
-                            ::run);
+            results.attempt("conflict", new NameConflicts(port, owners, inspector, results)::run);
             results.attempt("mapping", () -> mappings(peer));
             results.attempt(
                     "port-base", new PortBaseCheck(configuration, owners, inspector, results)::run);
             results.attempt(
                     "node-tls", new TlsCheck(configuration, owners, inspector, results)::run);
             results.attempt(
-                    "container",
-                    new UnreachableContainers(
-                                    configuration.epmd().port(), owners, inspector, results)
-                            ::run);
+                    "container", new UnreachableContainers(port, owners, inspector, results)::run);
             new CablePorts(configuration, inspector, results).run();
             results.attempt("relay", this::relay);
             peerCheck.run(peer);
-            var hosts = new UnreachableHosts(configuration.epmd().port(), inspector, results);
+            var hosts = new UnreachableHosts(port, inspector, results);
             results.attempt("unreachable hosts", () -> hosts.check(peers, closed));
-            results.attempt("hosts file", this::hostsFile);
-            results.attempt("writers", this::writers);
-            results.attempt(
-                    "files",
-                    new UnwrittenFiles(configuration.epmd().port(), inspector, results)::run);
-            results.attempt(
-                    AutoConnectCheck.STEP,
-                    new AutoConnectCheck(configuration.epmd().port(), inspector, results)::run);
+            results.attempt("peer", () -> PeerFindings.report(inspector.readiness(port), results));
             results.attempt("networks", this::namespaces);
         }
         return results.all();
@@ -175,10 +161,8 @@ final class HostCheck {
                                                 : "nothing",
                                         configuration.epmd().port(),
                                         port),
-                        "check it with 'epmesh doctor --epmd-port %d', and give its nodes"
-                                        .formatted(port)
-                                + " ERL_EPMD_PORT=%d;".formatted(port)
-                                + " a second peer needs its own ports and data-dir"));
+                        "check it with 'epmesh doctor --epmd-port %1$d', and give its nodes ERL_EPMD_PORT=%1$d; under systemd, ListenStream of epmesh.socket sets that port; a second peer needs its own ports and data-dir"
+                                .formatted(port)));
         return other.isPresent();
     }
 
@@ -300,16 +284,6 @@ final class HostCheck {
                     "create a key with 'epmesh keys new FILE', copy it to all hosts, and set"
                             + " key-file");
         }
-        if (gossip.key().isPresent()) {
-            inspector
-                    .withoutNativeTls()
-                    .ifPresent(reason ->
-                            ok(
-                                    "encryption",
-                                    "done by Java, which is slower and needs more memory, since the"
-                                            + " library for 64-bit Linux with glibc did not load: "
-                                            + reason));
-        }
     }
 
     private void mappings(PortOccupant.Peer peer) {
@@ -328,34 +302,11 @@ final class HostCheck {
                 .ofHost(configuration.host().names().getFirst(), configuration.relay().isOn());
     }
 
-    private void hostsFile() {
-        int omitted = inspector.readiness(configuration.epmd().port()).hostsOmitted();
-        if (omitted > 0) {
-            results.note(
-                    "hosts file",
-                    "is full, so nodes with 'epmesh env' may not resolve %d of the mesh's hosts"
-                            .formatted(omitted),
-                    "it leaves out the oldest mappings first: remove those that are not needed, or "
-                            + Words.USE_CLIENT);
-        }
-    }
-
-    private void writers() {
-        int used = inspector.readiness(configuration.epmd().port()).writerIds();
-        if (used >= Limits.WRITERS / 2) {
-            results.note(
-                    "writers",
-                    "the mesh has used %d of its %d writer ids".formatted(used, Limits.WRITERS),
-                    "plan to reset them, which needs all peers stopped: see 'Too many writers' in the manual's troubleshooting page");
-        }
-    }
-
     /// Reports unregistered nodes in other network namespaces. Such nodes have their own loopback
     /// interface, where they do not find the peer.
     private void namespaces() {
-        List<Namespaces.Node> elsewhere = inspector.nodesElsewhere();
         List<String> unknown =
-                elsewhere.stream()
+                inspector.nodesElsewhere().stream()
                         .filter(it ->
                                 it.name().isEmpty()
                                         || !inspector.isKnown(
@@ -379,8 +330,6 @@ final class HostCheck {
                             + " env --client' it can"
                             + " register here: set register-allow to its network, and EPMESH_PEER"
                             + " to an address of this host");
-        } else if (!elsewhere.isEmpty()) {
-            ok("networks", "the mesh knows the nodes in other network namespaces of this host");
         }
     }
 

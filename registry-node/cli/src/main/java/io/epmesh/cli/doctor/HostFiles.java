@@ -45,10 +45,7 @@ final class HostFiles {
         if (FileErrors.isInaccessible(directory)) {
             notChecked("data-dir", directory);
         } else if (!Files.isDirectory(directory)) {
-            results.note(
-                    "data-dir",
-                    directory + " does not exist yet",
-                    "the first start creates it, if the peer's user has permission");
+            results.ok("data-dir", directory + " does not exist yet");
         } else if (!Files.isWritable(directory)) {
             wrong(
                     "data-dir",

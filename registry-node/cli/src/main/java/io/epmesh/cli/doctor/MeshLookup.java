@@ -15,6 +15,7 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,8 +26,9 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
 
     private static final int MAX_SUGGESTIONS = 3;
 
-    /// @param answers whether the node identified itself at the port that its host's epmd returned
-    void report(MeshKnowledge known, boolean answers) {
+    /// @param byEpmd where the node listens according to its host's epmd
+    /// @param answers whether the node identified itself there
+    void report(MeshKnowledge known, Optional<InetSocketAddress> byEpmd, boolean answers) {
         if (known.peer().isEmpty()) {
             results.wrong(
                     "mesh",
@@ -43,11 +45,8 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                     readiness.reason());
         } else if (found.isEmpty()) {
             results.add(
-                    new CheckResult(
-                            "mesh",
-                            answers,
-                            "no peer knows " + node,
-                            unlistedAdvice(known, answers)));
+                    byEpmd.flatMap(this::underAssumedName)
+                            .orElseGet(() -> unlisted(known, answers)));
         } else {
             reportEntry(found.get());
         }
@@ -56,6 +55,24 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                 .ifPresent(
                         it -> new MappingConflicts(epmdPort, inspector, results).ofNode(it.node()));
         cables(hostNames(known.peer().get(), found));
+    }
+
+    /// Finds the node under another host part, which its peer assumes because it cannot ask it.
+    private Optional<CheckResult> underAssumedName(InetSocketAddress at) {
+        String advice =
+                "if that is this node, put '%s' first in host-name of its peer"
+                        .formatted(node.host());
+        return inspector.nodes(epmdPort, Scope.MESH).stream()
+                .filter(it -> it.hostIs() == NodeEntry.HostIs.ASSUMED && it.port() == at.getPort())
+                .filter(it -> it.node().name().equals(node.name()))
+                .findFirst()
+                .map(it -> "no peer knows %s, but %s has its port".formatted(node, it.node()))
+                .map(text -> new CheckResult("mesh", true, text, advice));
+    }
+
+    private CheckResult unlisted(MeshKnowledge known, boolean answers) {
+        return new CheckResult(
+                "mesh", answers, "no peer knows " + node, unlistedAdvice(known, answers));
     }
 
     private String unlistedAdvice(MeshKnowledge known, boolean answers) {

@@ -69,7 +69,8 @@ final class NodeCheck {
                 known.entry().isEmpty()
                         && prober.isBeam()
                         && byEpmd.flatMap(at -> prober.dial(at).identity()).isPresent();
-        new MeshLookup(node, prober.epmdPort, inspector, results).report(known, isOutsideMesh);
+        new MeshLookup(node, prober.epmdPort, inspector, results)
+                .report(known, byEpmd, isOutsideMesh);
         if (isOutsideMesh && inspector.isForwarded()) {
             results.wrong(
                     PortCheck.ROUTE,
@@ -274,6 +275,10 @@ final class NodeCheck {
         String range = " (inet_dist_listen_min and _max fix its number)";
         if (known.hasContainerAddress() || (isCarried() && isLocalNode)) {
             return listen + (isCarried() ? "" : ", and open its port to this host");
+        }
+        if (known.address().filter(RouteProber::isIpv6).isPresent()) {
+            return "a node listens on IPv6 only with -proto_dist inet6_tcp or inet6_tls; if it has that flag, %s, and open its port"
+                    .formatted(listen);
         }
         if (isLocalNode) {
             return known.address().filter(inspector::isOwn).isPresent()

@@ -28,9 +28,6 @@ record PortBaseCheck(
                                 .stream())
                 .forEach(conflicts::add);
         conflicts.forEach(this::report);
-        if (conflicts.isEmpty()) {
-            PortConflict.hint(configuration).ifPresent(it -> results.ok(STEP, it));
-        }
     }
 
     /// Whether the node uses the host's network. A node in a container's network cannot conflict

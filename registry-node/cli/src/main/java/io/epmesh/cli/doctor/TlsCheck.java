@@ -121,7 +121,7 @@ record TlsCheck(
         } else if (!encrypted.isEmpty()) {
             results.ok("node-tls", "nodes of this host with TLS: " + list(encrypted));
         }
-        for (NodeEntry node : configuration.nodeTls() ? clear : exposed) {
+        for (NodeEntry node : configuration.nodeTls() ? clear : List.<NodeEntry>of()) {
             if (!transports().listening(node).isEmpty() && inspector.lacksSsl(node.port())) {
                 results.note(
                         "release",

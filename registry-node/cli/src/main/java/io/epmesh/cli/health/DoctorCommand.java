@@ -10,12 +10,14 @@ import io.epmesh.api.config.Obstacle;
 import io.epmesh.api.config.PortBase;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.Sources;
+import io.epmesh.api.report.Readiness;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.cli.check.ConfigCheck;
 import io.epmesh.cli.check.Rehearser;
 import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.EndpointArgument;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
@@ -176,6 +178,10 @@ public final class DoctorCommand implements Command {
         Sources own = peer.sources();
         Optional<Sources> ofPeer = peer.sourcesOfPeer();
         HostFacts facts = HostFacts.read(peer.terminal().environment());
+        List<EndpointArgument> listed = ofPeer.isEmpty() ? peer.listedElsewhere() : List.of();
+        if (!listed.isEmpty()) {
+            return listed.stream().map(this::listedPeer).toList();
+        }
         if (ofPeer.isEmpty()) {
             Configuration next = Configuration.of(PortBase.withSaved(own, facts), facts);
             return peer.doctor().host(next, next.settings(), List.of());
@@ -194,6 +200,22 @@ public final class DoctorCommand implements Command {
                                 .obstacles()
                         : List.of();
         return peer.doctor().host(running, given, obstacles);
+    }
+
+    /// Checks a peer of `EPMESH_PEER`, on a host that has none of its own.
+    private CheckResult listedPeer(EndpointArgument listed) {
+        String step = "peer " + listed.host().orElseThrow();
+        try (MeshClient client = peer.connect(listed)) {
+            Readiness readiness = client.readiness(Optional.empty());
+            return readiness.joined()
+                    ? CheckResult.ok(step, "answers this host, and has joined its mesh")
+                    : CheckResult.wrong(step, "has not joined its mesh", readiness.reason());
+        } catch (MeshClientException e) {
+            return CheckResult.wrong(
+                    step,
+                    String.valueOf(e.getMessage()),
+                    "run 'epmesh doctor' on that host, or correct EPMESH_PEER");
+        }
     }
 
     /// Whether the running peer has a setting from a line that is no longer in the file.

@@ -62,6 +62,11 @@ record PeerList(List<EndpointArgument> own, List<EndpointArgument> all) {
         return new PeerList(List.copyOf(found), all);
     }
 
+    /// Whether a peer is on this host. Its name is resolved if that is needed.
+    static boolean isOwn(EndpointArgument peer, Function<String, Optional<String>> resolver) {
+        return isKnownAsOwn(host(peer)) || resolvesToOwn(host(peer), resolver);
+    }
+
     /// The peers that a node of this host would use.
     List<EndpointArgument> ownOrAll() {
         return own.isEmpty() ? all : own;

@@ -374,7 +374,7 @@ public final class PeerOptions {
 
     /// The configuration of the peer at a port of this host; empty if none answers there.
     public Optional<Sources> sourcesOfPeer(int port) throws ConfigurationException {
-        try (MeshClient client = MeshClient.connect(loopback(), port, timing().session())) {
+        try (MeshClient client = connectHere(port, timing().session())) {
             return Optional.of(sourcesOf(client.settings(), port));
         } catch (MeshClientException noPeer) {
             return Optional.empty();
@@ -383,7 +383,7 @@ public final class PeerOptions {
 
     /// Like [#sourcesOfPeer()], but fails if the peer is too old, instead of ignoring it.
     public Optional<Sources> sourcesOfSupportedPeer() throws ConfigurationException {
-        try (MeshClient client = MeshClient.connect(loopback(), port(), timing().session())) {
+        try (MeshClient client = connectHere(port(), timing().session())) {
             Optional<String> tooOld = client.tooOld();
             if (tooOld.isPresent()) {
                 throw new ConfigurationException(tooOld.get());
@@ -408,7 +408,7 @@ public final class PeerOptions {
 
     /// The settings of this host's peer with their origins; none if it does not answer.
     public List<Setting> settingsOfPeer() throws ConfigurationException {
-        try (MeshClient client = MeshClient.connect(loopback(), port(), timing().session())) {
+        try (MeshClient client = connectHere(port(), timing().session())) {
             return client.settings();
         } catch (MeshClientException noPeer) {
             return List.of();
@@ -444,12 +444,32 @@ public final class PeerOptions {
     }
 
     private boolean runsHere(EndpointArgument peer) {
-        var onLoopback = new EndpointArgument(Optional.empty(), peer.port());
-        try (MeshClient _ = connect(onLoopback, timing().limit(OTHER_PEER_TIMEOUT), "")) {
+        Duration timeout = timing().limit(OTHER_PEER_TIMEOUT);
+        try (MeshClient _ = connectHere(peer.port().orElseThrow(), timeout)) {
             return true;
         } catch (MeshClientException noPeer) {
             return false;
         }
+    }
+
+    /// Opens a session at a port of this host, to see whether a peer runs there. A host with
+    /// `EPMESH_PEER` usually has Erlang's epmd instead, which would log the request as garbage.
+    private MeshClient connectHere(int port, Duration timeout) throws MeshClientException {
+        if (terminal.environment().containsKey("EPMESH_PEER") && ErlangsEpmd.holds(port)) {
+            throw new MeshClientException.Unreachable("Erlang's epmd has port " + port);
+        }
+        return MeshClient.connect(loopback(), port, timeout);
+    }
+
+    /// The peers of `EPMESH_PEER`, if none of them is on this host. Otherwise the list is empty.
+    public List<EndpointArgument> listedElsewhere() throws ConfigurationException {
+        List<EndpointArgument> all = EndpointArgument.ofPeers(sources(), terminal.environment());
+        return all.stream().anyMatch(it -> PeerList.isOwn(it, resolver())) ? List.of() : all;
+    }
+
+    /// Opens a read-only session with one listed peer.
+    public MeshClient connect(EndpointArgument listed) throws MeshClientException {
+        return connect(listed, timing().session(), "");
     }
 
     private PeerList peersRunningOrNot() throws ConfigurationException {

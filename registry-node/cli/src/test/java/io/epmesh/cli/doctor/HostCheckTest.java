@@ -76,7 +76,6 @@ class HostCheckTest {
                         "operator-file",
                         "epmd port",
                         "epmd-allow",
-                        "port-base",
                         "peers");
     }
 
@@ -177,13 +176,12 @@ class HostCheckTest {
     }
 
     @Test
-    void run_dataDirectoryMissingBeforeFirstStart_isANote() throws Exception {
+    void run_dataDirectoryMissingBeforeFirstStart_needsNoAction() throws Exception {
         inspector.atPort = new PortOccupant.Nothing("Connection refused");
         flags.put(ConfigurationKey.DATA_DIR, directory.resolve("none").toString());
         assertThat(wrong()).extracting(CheckResult::step).containsExactly("epmd port");
-        assertThat(advice())
-                .singleElement()
-                .satisfies(it -> assertThat(it.text()).endsWith("none does not exist yet"));
+        assertThat(advice()).isEmpty();
+        assertThat(results()).anyMatch(it -> it.text().endsWith("none does not exist yet"));
     }
 
     /// A peer that could not use its directory at startup keeps a temporary identity, even if the
@@ -267,20 +265,6 @@ class HostCheckTest {
         assertThat(wrong()).isEmpty();
         flags.put(ConfigurationKey.JOIN, "multicast");
         assertThat(wrong()).extracting(CheckResult::step).containsExactly("peers");
-    }
-
-    @Test
-    void run_noNativeTls_isReportedOnlyWithAKey() throws Exception {
-        inspector.withoutNativeTls = Optional.of("musl");
-        assertThat(results()).extracting(CheckResult::step).doesNotContain("encryption");
-        Path file = directory.resolve("mesh.pem");
-        MeshKey.create(file);
-        flags.put(ConfigurationKey.KEY_FILE, file.toString());
-        assertThat(results())
-                .filteredOn(it -> it.step().equals("encryption"))
-                .singleElement()
-                .satisfies(it -> assertThat(it.text()).endsWith(": musl"));
-        assertThat(wrong()).isEmpty();
     }
 
     @Test

@@ -23,6 +23,8 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
@@ -170,7 +172,7 @@ class NodeCheckTest {
         assertThat(wrong())
                 .containsExactly(
                         "mesh: no peer knows b@h2",
-                        "epmd: node 'b' is not running on h2; other nodes there: mq9, mq10");
+                        "epmd: node 'b' is not registered at port 4369 of h2; other nodes there: mq9, mq10");
         inspector.names.clear();
         assertThat(wrong()).last().asString().endsWith("other nodes there: unknown");
         inspector.names.put(EPMD, List.of());
@@ -337,7 +339,7 @@ class NodeCheckTest {
         assertThat(wrong())
                 .containsExactly("epmd: 'h2' resolves to this host, but b@h2 is on another");
         inspector.nodes.clear();
-        assertThat(wrong()).last().asString().contains("is not running on h2");
+        assertThat(wrong()).last().asString().contains("is not registered at port 4369 of h2");
     }
 
     @Test
@@ -498,6 +500,55 @@ class NodeCheckTest {
 
     /// Makes h2 resolve only in the mesh, to a loopback alias. Returns the address at which the
     /// local peer answers EPMD requests for h2.
+    @Test
+    void run_epmdPortOfThisHostOnlyOnLoopback_namesTheSetting() {
+        inspector.ports.clear();
+        inspector.own.add(EPMD.getAddress());
+        inspector.bound.put(4369, List.of(InetAddress.ofLiteral("127.0.0.1")));
+        assertThat(advice("epmd"))
+                .startsWith("that port listens only on 127.0.0.1: add 192.0.2.2 to epmd-address");
+    }
+
+    @Test
+    void run_nothingListensAtAnIpv6Address_namesTheFlag() {
+        inspector.handshakes.clear();
+        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP).at("fd77:0:0:0:0:0:0:1"));
+        assertThat(advice("distribution port"))
+                .startsWith("a node listens on IPv6 only with -proto_dist inet6_tcp")
+                .doesNotContain("NAT");
+    }
+
+    @Test
+    void run_cNodeListedUnderAnAssumedHost_advisesHostName() {
+        NodeEntry real = entry(9100, NodeEntry.State.UP);
+        inspector.nodes.clear();
+        NodeEntry assumed =
+                new NodeEntry(
+                        FullName.parse("b@other"),
+                        NodeEntry.HostIs.ASSUMED,
+                        real.address(),
+                        real.port(),
+                        NodeEntry.Type.HIDDEN,
+                        real.source(),
+                        real.state(),
+                        real.peer(),
+                        real.creation(),
+                        real.since(),
+                        real.protocol(),
+                        real.rank());
+        inspector.listed.put(Scope.MESH, List.of(assumed));
+        assertThat(wrong()).isEmpty();
+        assertThat(advice("mesh")).contains("'h2' first in host-name").doesNotContain("add-node");
+    }
+
+    private String advice(String step) {
+        return results().stream()
+                .filter(it -> it.step().equals(step))
+                .findFirst()
+                .orElseThrow()
+                .advice();
+    }
+
     private InetSocketAddress giveAnAlias() {
         InetSocketAddress alias = FakeInspector.at("127.200.0.1", 4369);
         inspector.hosts.remove("h2");

@@ -134,9 +134,11 @@ class TlsCheckTest {
     }
 
     @Test
-    void run_releaseWithoutSsl_saysSo() throws Exception {
+    void run_releaseWithoutSsl_saysSoOnlyWithNodeTls() throws Exception {
         node("a@h1", HERE, "0.0.0.0", Transport.CLEAR_TEXT);
         inspector.withoutSsl.add(lastPort);
+        assertThat(texts()).noneMatch(it -> it.contains("ssl"));
+        turnOn("rw-------");
         assertThat(texts()).anyMatch(it -> it.startsWith("the release of a@h1 lacks"));
     }
 

@@ -118,7 +118,8 @@ class NameHistoryTest {
         mesh.map("d@h2", "10.0.0.9", 11);
         publish();
 
-        assertThat(history.table().names()).containsExactly(name("a@h1"), name("d@h2"), name("c@h3"));
+        assertThat(history.table().names())
+                .containsExactly(name("a@h1"), name("d@h2"), name("c@h3"));
     }
 
     private Optional<Set<FullName>> changedSince(NameVersion older) {

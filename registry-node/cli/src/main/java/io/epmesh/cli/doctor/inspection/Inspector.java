@@ -81,9 +81,6 @@ public interface Inspector extends EpmdResolution.Probes {
     /// Whether the node at a port of this host is known to run a release without `ssl`.
     boolean lacksSsl(int port);
 
-    /// Why the native TLS library cannot be loaded on this host; empty if it can.
-    Optional<String> withoutNativeTls();
-
     /// Asks an epmd for its names.
     EpmdResult.OfNames names(InetSocketAddress epmd);
 

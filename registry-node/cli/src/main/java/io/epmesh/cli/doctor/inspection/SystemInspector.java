@@ -341,11 +341,6 @@ public final class SystemInspector implements Inspector, AutoCloseable {
                 .anyMatch(it -> new Release(Path.of("/proc/" + it.pid())).lacksSsl());
     }
 
-    @Override
-    public Optional<String> withoutNativeTls() {
-        return MeshKey.withoutNative();
-    }
-
     /// The server checks the client's certificate after the client considers the handshake
     /// complete, so a rejection only arrives with the first read.
     private KeyResult checkKey(Socket plain, Optional<Path> keyFile) {

@@ -58,7 +58,6 @@ public final class FakeInspector implements Inspector {
     /// The peer's routes that do not lead to the address in the node's entry.
     public final Map<String, InetSocketAddress> routes = new HashMap<>();
 
-    public Optional<String> withoutNativeTls = Optional.empty();
     public Readiness readiness = new Readiness(true, List.of(), false, 0);
 
     public static InetSocketAddress at(String address, int port) {
@@ -190,11 +189,6 @@ public final class FakeInspector implements Inspector {
     @Override
     public boolean lacksSsl(int port) {
         return withoutSsl.contains(port);
-    }
-
-    @Override
-    public Optional<String> withoutNativeTls() {
-        return withoutNativeTls;
     }
 
     @Override
