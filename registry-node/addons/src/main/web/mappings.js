@@ -1,7 +1,7 @@
 // The table of mappings, with a form to add one and a button to remove each.
 
 import {h, nodeLink, show} from '/dom.js';
-import {address, age, count, plural} from '/format.js';
+import {address, age, count, plural, shortAddresses} from '/format.js';
 import {get, hasLoopbackHost, mesh} from '/mesh.js';
 import {compare} from '/order.js';
 import {rows} from '/rows.js';
@@ -14,7 +14,7 @@ const hasConflicts = (it) => it.conflicts.length > 0;
 
 const notes = (it) => [
   it.override && 'overrides a registration',
-  it.given && it.given !== it.address && `given as ${it.given}`,
+  it.given && shortAddresses(it.given) !== shortAddresses(it.address) && `given as ${it.given}`,
   mesh.names.get(it.node)?.conflicting && '◆ conflicts with a registration',
   hasConflicts(it) && '◆ ' + plural(it.conflicts.length, 'conflicting mapping'),
 ].filter(Boolean).join(', ');
