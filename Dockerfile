@@ -9,7 +9,7 @@ COPY erlang-client /src
 RUN /src/compile /client
 
 # The runtime and its class archives are made on the image's own processor.
-FROM maven:3.9-eclipse-temurin-25 AS package
+FROM maven:3.10-eclipse-temurin-25 AS package
 COPY --from=client /client /client
 COPY . /src
 RUN /src/bin/package --client /client --without-deb && \

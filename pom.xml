@@ -61,17 +61,17 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <byte-buddy.version>1.18.17</byte-buddy.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
     <caffeine.version>3.3.1</caffeine.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <errorprone.version>2.50.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
     <kubernetes.version>27.0.1</kubernetes.version>
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <gson-fire.version>1.9.0</gson-fire.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <jazzer.version>0.30.0</jazzer.version>
@@ -81,9 +81,9 @@
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.4</nullaway.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <surefire.version>3.5.6</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
 
@@ -222,7 +222,7 @@
         <version>${pcollections.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -347,35 +347,35 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -425,19 +425,19 @@
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.8.0</version>
           <dependencies>
             <dependency>
               <groupId>org.codehaus.mojo</groupId>
               <artifactId>extra-enforcer-rules</artifactId>
-              <version>1.12.1</version>
+              <version>1.14.0</version>
             </dependency>
           </dependencies>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
@@ -484,7 +484,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.7.3</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <phase>verify</phase>
@@ -501,7 +501,7 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <id>java-version</id>
+            <id>tool-versions</id>
             <phase>validate</phase>
             <goals>
               <goal>enforce</goal>
@@ -513,6 +513,10 @@
                   <version>[25,)</version>
                   <message>epmesh is built with JDK 25 or newer: set JAVA_HOME to one. bin/epmesh and bin/verify find it, or print the command that installs it.</message>
                 </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>epmesh is built with Maven 3.10 or newer: run ./mvnw, which downloads it.</message>
+                </requireMavenVersion>
               </rules>
             </configuration>
           </execution>

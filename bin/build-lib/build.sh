@@ -25,11 +25,15 @@ build_is_current() {
     [ -z "$(find "$@" -newer "$build_run/current/stamp" -print | head -n 1)" ]
 }
 
-# Runs Maven, or its wrapper where Maven is missing. The option lets Maven's own libraries run under
-# a JDK 25 without warnings.
+# Runs Maven, or its wrapper where Maven is missing or older than 3.10. The option lets Maven's own
+# libraries run under a JDK 25 without warnings.
 build_maven() {
+    case $(mvn -B -v 2>/dev/null) in
+    '' | *"Apache Maven 3."[0-9].*) build_mvn=$root/mvnw ;;
+    *) build_mvn=mvn ;;
+    esac
     MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow $(build_home_option) ${MAVEN_OPTS:-}" \
-        "$(command -v mvn || echo "$root/mvnw")" -B -ntp -Dstyle.color=never "$@"
+        "$build_mvn" -B -ntp -Dstyle.color=never "$@"
 }
 
 # Java ignores HOME, so Maven would keep its repository in the account's home even if it cannot.

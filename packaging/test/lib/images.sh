@@ -51,7 +51,7 @@ RUN ln -s /usr/share/maven/bin/mvn /usr/bin/ && \
 ENTRYPOINT ["env"]
 CMD ["mvn"]
 END
-    on "$1" docker build -q -t maven:3.9-eclipse-temurin-25 "$tree" && rm -rf "$tree"
+    on "$1" docker build -q -t maven:3.10-eclipse-temurin-25 "$tree" && rm -rf "$tree"
 }
 
 # The entrypoint runs RabbitMQ's programs as user 999. Other commands and "docker exec" stay root.

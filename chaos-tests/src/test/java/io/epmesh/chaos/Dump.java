@@ -1,13 +1,13 @@
 package io.epmesh.chaos;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.epmesh.chaos.hosts.Host;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Everything that a peer answers over HTTP about names, mappings and peers, at one moment.
 ///
@@ -32,18 +32,18 @@ record Dump(
         List<String> states = new ArrayList<>();
         for (JsonNode peer : host.api("peers").findParents("id")) {
             whole.add(line("peer", peer));
-            states.add(peer.path("state").asText());
+            states.add(peer.path("state").asString());
         }
         states.removeIf("left"::equals);
         for (JsonNode name : host.api("names?scope=mesh").findParents("node")) {
-            if (!name.path("source").asText().equals("mapping")) {
+            if (!name.path("source").asString().equals("mapping")) {
                 whole.add(line("name", name));
                 names.add(
                         "%s %s %s"
                                 .formatted(
-                                        name.path("node").asText(),
-                                        name.path("port").asText(),
-                                        name.path("state").asText()));
+                                        name.path("node").asString(),
+                                        name.path("port").asString(),
+                                        name.path("state").asString()));
             }
         }
         for (JsonNode mapping : host.api("mappings").findParents("node")) {
@@ -52,16 +52,16 @@ record Dump(
                 mappings.add(
                         "%s %s:%s"
                                 .formatted(
-                                        mapping.path("node").asText(),
-                                        candidate.path("address").asText(),
-                                        candidate.path("port").asText()));
+                                        mapping.path("node").asString(),
+                                        candidate.path("address").asString(),
+                                        candidate.path("port").asString()));
             }
         }
         return new Dump(host, whole, names, mappings, states);
     }
 
     private static String line(String kind, JsonNode object) {
-        return kind + " " + object.<ObjectNode>deepCopy().remove(OWN);
+        return kind + " " + ((ObjectNode) object).deepCopy().remove(OWN);
     }
 
     /// How dumps differ from the first one, and their names from the living nodes, one line each.

@@ -3,7 +3,6 @@ package io.epmesh.chaos.applications;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.hosts.Action;
 import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.Host;
@@ -18,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /// The hosts that all cells of [ApplicationsTest] share: the servers `h1` and `h2`, each with a
 /// peer, and the laptop `h3`. A server's first address is a public one that no other host reaches.

@@ -241,7 +241,7 @@ final class ApplicationsTest {
                                 assertThat(ApplicationHosts.nodes(first))
                                         .noneMatch(it ->
                                                 it.path("node")
-                                                        .asText()
+                                                        .asString()
                                                         .equals(application.node(host))));
             }
         }
@@ -296,8 +296,8 @@ final class ApplicationsTest {
         eventually()
                 .untilAsserted(() ->
                         assertThat(ApplicationHosts.nodes(host))
-                                .filteredOn(it -> it.path("hostIs").asText().equals("verified"))
-                                .extracting(it -> it.path("node").asText())
+                                .filteredOn(it -> it.path("hostIs").asString().equals("verified"))
+                                .extracting(it -> it.path("node").asString())
                                 .contains(nodes));
     }
 }

@@ -1,18 +1,17 @@
 package io.epmesh.chaos.history;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.json.JsonMapper;
 
 /// One thing that a process did or saw. `chaos-tests/README.md` lists the functions and their
 /// fields.
@@ -30,7 +29,7 @@ public record Operation(
         long start,
         long end,
         Map<String, String> value) {
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonMapper JSON = new JsonMapper();
 
     /// Checks the times and copies the fields.
     public Operation {
@@ -65,17 +64,15 @@ public record Operation(
         StringWriter line = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(line)) {
             json.writeStartObject();
-            json.writeNumberField("start", start);
-            json.writeNumberField("end", end);
-            json.writeStringField("process", process);
-            json.writeStringField("f", function);
-            json.writeStringField("type", outcome.name().toLowerCase(Locale.ROOT));
+            json.writeNumberProperty("start", start);
+            json.writeNumberProperty("end", end);
+            json.writeStringProperty("process", process);
+            json.writeStringProperty("f", function);
+            json.writeStringProperty("type", outcome.name().toLowerCase(Locale.ROOT));
             for (Map.Entry<String, String> field : value.entrySet()) {
-                json.writeStringField(field.getKey(), field.getValue());
+                json.writeStringProperty(field.getKey(), field.getValue());
             }
             json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return line.toString();
     }
@@ -87,12 +84,12 @@ public record Operation(
         Map<String, String> fields = new LinkedHashMap<>();
         try (JsonParser json = JSON.createParser(line)) {
             json.nextToken();
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
+            while (json.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = json.currentName();
                 json.nextToken();
-                fields.put(name, json.getText());
+                fields.put(name, json.getString());
             }
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException("no operation: " + line, e);
         }
         return new Operation(

@@ -1,9 +1,10 @@
 package io.epmesh.chaos.hosts;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /// How a command ended.
 ///
@@ -13,7 +14,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 /// @param err its standard error
 public record Finished(String command, int exit, String out, String err) {
     private static final ObjectMapper JSON =
-            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+            JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
     /// Returns this if the command succeeded.
     ///
@@ -45,7 +46,7 @@ public record Finished(String command, int exit, String out, String err) {
     public static JsonNode json(String text) {
         try {
             return JSON.readValue(text, JsonNode.class);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new AssertionError("not one JSON value: " + text, e);
         }
     }

@@ -3,7 +3,6 @@ package io.epmesh.chaos.hosts;
 import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
 import static io.epmesh.chaos.hosts.Polling.awaitExit;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.testkit.Launcher;
 import io.epmesh.testkit.PeerHandle;
 import java.io.IOException;
@@ -23,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /// One host: a network, a host name, an address, a directory for its files.
 ///

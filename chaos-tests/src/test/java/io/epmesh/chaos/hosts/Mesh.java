@@ -84,7 +84,7 @@ public final class Mesh implements AutoCloseable {
         onAllHosts(host ->
                 assertThat(host.api("names?scope=mesh").findParents("node"))
                         .as("names on %s", host)
-                        .noneMatch(name -> name.path("source").asText().equals("live")));
+                        .noneMatch(name -> name.path("source").asString().equals("live")));
     }
 
     public Hosts hosts() {
@@ -108,7 +108,7 @@ public final class Mesh implements AutoCloseable {
                         .as("peers on %s", host)
                         .hasSize(hosts.all().size())
                         .allSatisfy(
-                                peer -> assertThat(peer.path("state").asText()).isEqualTo("up")));
+                                peer -> assertThat(peer.path("state").asString()).isEqualTo("up")));
     }
 
     /// Fails unless `epmesh status` on every host says that all peers are equal.
@@ -120,7 +120,7 @@ public final class Mesh implements AutoCloseable {
                     .as("%s on %s", status, host)
                     .singleElement()
                     .satisfies(answer ->
-                            assertThat(answer.path("converged").asText()).isEqualTo("true"));
+                            assertThat(answer.path("converged").asString()).isEqualTo("true"));
         });
     }
 
@@ -144,9 +144,9 @@ public final class Mesh implements AutoCloseable {
     public static void checkState(Host host, String fullName, String state) {
         assertThat(host.api("names?scope=mesh").findParents("node"))
                 .as("names on %s", host)
-                .filteredOn(name -> name.path("node").asText().equals(fullName))
+                .filteredOn(name -> name.path("node").asString().equals(fullName))
                 .singleElement()
-                .satisfies(name -> assertThat(name.path("state").asText()).isEqualTo(state));
+                .satisfies(name -> assertThat(name.path("state").asString()).isEqualTo(state));
     }
 
     @Override

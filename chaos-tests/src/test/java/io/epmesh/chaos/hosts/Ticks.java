@@ -1,9 +1,9 @@
 package io.epmesh.chaos.hosts;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /// Simulates the ticks with which Erlang nodes detect a silent connection. A short `net_ticktime`
 /// would also end healthy connections on a busy machine. So unless timing is being tested, nodes
@@ -49,7 +49,7 @@ public final class Ticks {
         for (int i = 0; i < hosts.size(); i++) {
             for (JsonNode cable : answers.get(i).path("cables")) {
                 // What a peer reports of other relays may be old.
-                if (cable.path("relay").asText().equals(hosts.get(i).name())) {
+                if (cable.path("relay").asString().equals(hosts.get(i).name())) {
                     passIfStalled(nodes, cable, "toTarget", "source", "target");
                     passIfStalled(nodes, cable, "toSource", "target", "source");
                 }
@@ -60,12 +60,12 @@ public final class Ticks {
     private static void passIfStalled(
             Collection<ErlangNode> nodes, JsonNode cable, String direction, String from, String to)
             throws IOException, InterruptedException {
-        if (!cable.path(direction).path("effect").asText().equals("stall")) {
+        if (!cable.path(direction).path("effect").asString().equals("stall")) {
             return;
         }
         for (ErlangNode node : nodes) {
-            if (node.fullName().equals(cable.path(to).asText())) {
-                node.eval(ticks(cable.path(from).asText()));
+            if (node.fullName().equals(cable.path(to).asString())) {
+                node.eval(ticks(cable.path(from).asString()));
             }
         }
     }

@@ -136,8 +136,8 @@ public final class TlsMesh implements AutoCloseable {
         eventually()
                 .untilAsserted(() ->
                         assertThat(host(1).api("names?scope=mesh").findParents("hostIs"))
-                                .filteredOn(it -> it.path("hostIs").asText().equals("verified"))
-                                .extracting(it -> it.path("node").asText())
+                                .filteredOn(it -> it.path("hostIs").asString().equals("verified"))
+                                .extracting(it -> it.path("node").asString())
                                 .contains(nodes));
     }
 

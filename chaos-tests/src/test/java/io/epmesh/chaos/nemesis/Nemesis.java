@@ -2,7 +2,6 @@ package io.epmesh.chaos.nemesis;
 
 import static io.epmesh.chaos.hosts.Polling.eventually;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.history.History;
 import io.epmesh.chaos.history.Outcome;
 import io.epmesh.chaos.hosts.DelayLine;
@@ -26,6 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Injects the faults of a schedule, and heals them. Used by one thread.
 ///

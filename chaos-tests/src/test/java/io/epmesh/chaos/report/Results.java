@@ -1,11 +1,7 @@
 package io.epmesh.chaos.report;
 
-import com.fasterxml.jackson.core.JsonEncoding;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.chaos.check.Result;
 import io.epmesh.chaos.history.Operation;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import tools.jackson.core.JsonEncoding;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.json.JsonMapper;
 
 /// The figures of a run, as `results.json` and as text.
 ///
@@ -20,24 +19,25 @@ import java.util.stream.Collectors;
 record Results(Report report) {
     private static final int MAX_VIOLATIONS = 100;
 
-    void write(Path file) throws IOException {
+    void write(Path file) {
         try (JsonGenerator json =
-                new JsonFactory().createGenerator(file.toFile(), JsonEncoding.UTF8)) {
-            json.useDefaultPrettyPrinter();
+                new JsonMapper()
+                        .writerWithDefaultPrettyPrinter()
+                        .createGenerator(file, JsonEncoding.UTF8)) {
             json.writeStartObject();
-            json.writeStringField("verdict", Report.lower(report.verdict()));
+            json.writeStringProperty("verdict", Report.lower(report.verdict()));
             texts(json, "about", report.about());
             texts(json, "operations", operations());
             texts(json, "faults", faults());
             texts(json, "load", load());
-            json.writeArrayFieldStart("checkers");
+            json.writeArrayPropertyStart("checkers");
             for (Result result : report.results()) {
                 json.writeStartObject();
-                json.writeStringField("checker", result.checker());
-                json.writeStringField("verdict", Report.lower(result.verdict()));
+                json.writeStringProperty("checker", result.checker());
+                json.writeStringProperty("verdict", Report.lower(result.verdict()));
                 texts(json, "figures", result.figures());
-                json.writeNumberField("violations", result.violations().size());
-                json.writeArrayFieldStart("first");
+                json.writeNumberProperty("violations", result.violations().size());
+                json.writeArrayPropertyStart("first");
                 for (String violation : first(result)) {
                     json.writeString(violation);
                 }
@@ -45,9 +45,9 @@ record Results(Report report) {
                 json.writeEndObject();
             }
             json.writeEndArray();
-            json.writeObjectFieldStart("delays");
+            json.writeObjectPropertyStart("delays");
             for (var delay : report.delays().entrySet()) {
-                json.writeStringField(delay.getKey(), delay.getValue());
+                json.writeStringProperty(delay.getKey(), delay.getValue());
             }
             json.writeEndObject();
             json.writeEndObject();
@@ -124,11 +124,10 @@ record Results(Report report) {
                                 "most", "" + loads.getLast()));
     }
 
-    private static void texts(JsonGenerator json, String name, Map<String, String> fields)
-            throws IOException {
-        json.writeObjectFieldStart(name);
+    private static void texts(JsonGenerator json, String name, Map<String, String> fields) {
+        json.writeObjectPropertyStart(name);
         for (Map.Entry<String, String> field : fields.entrySet()) {
-            json.writeStringField(field.getKey(), field.getValue());
+            json.writeStringProperty(field.getKey(), field.getValue());
         }
         json.writeEndObject();
     }

@@ -1,8 +1,5 @@
 package io.epmesh.chaos.report;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.json.JsonMapper;
 
 /// A table with one row for each run, built from the runs' `results.json` files.
 ///
@@ -135,18 +135,18 @@ public record Summary(List<Map<String, String>> runs) {
 
     /// Flattens the strings and integers of a `results.json` into a map. A checker's figures get
     /// keys of the form `CHECKER/FIGURE`.
-    private static Map<String, String> fields(Path file) throws IOException {
+    private static Map<String, String> fields(Path file) {
         Map<String, String> fields = new TreeMap<>();
         List<String> path = new ArrayList<>();
         String checker = "";
-        try (JsonParser json = new JsonFactory().createParser(file.toFile())) {
+        try (JsonParser json = new JsonMapper().createParser(file)) {
             for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
                 switch (token) {
                     case START_OBJECT -> path.add(String.valueOf(json.currentName()));
                     case END_OBJECT -> path.removeLast();
                     case VALUE_STRING, VALUE_NUMBER_INT -> {
                         String name = String.valueOf(json.currentName());
-                        checker = name.equals("checker") ? json.getText() : checker;
+                        checker = name.equals("checker") ? json.getString() : checker;
                         String in = path.getLast();
                         String key =
                                 switch (in) {
@@ -154,7 +154,7 @@ public record Summary(List<Map<String, String>> runs) {
                                     case "figures" -> checker + "/" + name;
                                     default -> in + "/" + name;
                                 };
-                        fields.put(key, json.getText());
+                        fields.put(key, json.getString());
                     }
                     default -> {}
                 }

@@ -75,7 +75,7 @@ final class MemberStage implements AutoCloseable {
     void awaitListed(String... nodes) {
         eventually()
                 .untilAsserted(() ->
-                        assertThat(hosts.host(2).api("names?scope=mesh").findValuesAsText("node"))
+                        assertThat(hosts.host(2).api("names?scope=mesh").findValuesAsString("node"))
                                 .contains(nodes));
     }
 

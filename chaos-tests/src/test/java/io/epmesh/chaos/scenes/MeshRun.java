@@ -4,7 +4,6 @@ import static io.epmesh.chaos.hosts.Polling.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.scenes.Target.MappedByAddress;
@@ -17,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// Plays a scene with the peers of a release, and a caller of each [CallerMode] on each host.
 final class MeshRun {
@@ -203,7 +203,7 @@ final class MeshRun {
                 .ifPresent(copied ->
                         assertThat(names)
                                 .as("the copy of %s", copied.name())
-                                .anyMatch(it -> it.path("node").asText().equals(copied.name())));
+                                .anyMatch(it -> it.path("node").asString().equals(copied.name())));
     }
 
     /// Whether a peer's entry for the target is complete. The peer learns a node's host part and
@@ -213,15 +213,15 @@ final class MeshRun {
                 !(target.binding() instanceof Target.Only(Network only))
                         || only.isLoopback()
                         || target.isNamedByAddress()
-                        || entry.path("address").asText().equals(only.address(target.host()));
+                        || entry.path("address").asString().equals(only.address(target.host()));
         return hasAddress
-                && entry.path("node").asText().equals(target.name())
-                && entry.path("hostIs").asText().equals("verified")
+                && entry.path("node").asString().equals(target.name())
+                && entry.path("hostIs").asString().equals("verified")
                 && entry.path("port").asInt() == scene.port(target, round);
     }
 
     private static void checkAgreement(Host host, int running) {
-        assertThat(host.api("peers").findValuesAsText("state"))
+        assertThat(host.api("peers").findValuesAsString("state"))
                 .filteredOn("up"::equals)
                 .as("peers that are up on %s", host)
                 .hasSize(running);

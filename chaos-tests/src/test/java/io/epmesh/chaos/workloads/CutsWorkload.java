@@ -1,6 +1,5 @@
 package io.epmesh.chaos.workloads;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.check.Checker;
 import io.epmesh.chaos.check.CutAgreementChecker;
 import io.epmesh.chaos.check.CutChecker;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /// Tests cut rules during faults. Each host has a node named `…@mesh`, whose connections (cables)
 /// go through the relays. Random peers are told to cut, slow and fix these cables. Each host keeps
@@ -92,11 +92,11 @@ final class CutsWorkload implements Workload {
     private static String line(JsonNode cut) {
         return "%s %s %s %s %s"
                 .formatted(
-                        cut.path("low").asText(),
-                        cut.path("high").asText(),
-                        cut.path("lowToHigh").path("effect").asText(),
-                        cut.path("highToLow").path("effect").asText(),
-                        cut.path("remainingMs").asText());
+                        cut.path("low").asString(),
+                        cut.path("high").asString(),
+                        cut.path("lowToHigh").path("effect").asString(),
+                        cut.path("highToLow").path("effect").asString(),
+                        cut.path("remainingMs").asString());
     }
 
     @Override

@@ -77,7 +77,7 @@ final class MappedNodes {
         return clients.hosts().getFirst().api("mappings").findParents("node").stream()
                 .collect(
                         Collectors.toMap(
-                                it -> it.path("node").asText(), it -> it.path("port").asInt()));
+                                it -> it.path("node").asString(), it -> it.path("port").asInt()));
     }
 
     private Host anyHost(Random random) {

@@ -68,6 +68,19 @@ final class FindJavaTest {
         assertThat(shell(script)).containsPattern("built by .*/99\n").endsWith("/99/bin/java\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({"3.8.7, wrapper", "3.9.11, wrapper", "3.10.0, Maven 3.10.0", "4.0.0, Maven 4.0.0"})
+    void checkout_usesTheInstalledMavenOnlyIfItIsNewEnough(String version, String builder)
+            throws IOException {
+        String script =
+                """
+                script ./mvnw 'echo wrapper'; script path/mvn 'echo Apache Maven %s'
+                root=.; . bin/build-lib/build.sh; build_maven
+                """
+                        .formatted(version);
+        assertThat(shell(script)).endsWith(builder + "\n");
+    }
+
     /// The fake `java` answers as `epmesh shell` does, with a command for the launcher to run.
     @Test
     void checkout_leavesTheUsersVariablesAlone() throws IOException {

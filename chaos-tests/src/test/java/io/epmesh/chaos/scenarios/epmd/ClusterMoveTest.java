@@ -154,7 +154,7 @@ final class ClusterMoveTest {
                         assertThat(host.api("names?scope=local").findParents("node"))
                                 .hasSize(2)
                                 .allSatisfy(name ->
-                                        assertThat(name.path("source").asText())
+                                        assertThat(name.path("source").asString())
                                                 .isEqualTo("live")));
     }
 

@@ -3,7 +3,6 @@ package io.epmesh.chaos.scenarios.epmd;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Peer;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /// Tests that a peer is a drop-in replacement for epmd. Whatever happens to the peer, every kind of
 /// node must stay alive and reachable, and log the same as with epmd.
@@ -114,7 +114,7 @@ final class DropInTest {
     /// Waits until the peer has run its periodic check of adopted nodes. The paused node cannot
     /// register again, so only that check can remove it after it is killed.
     private static void awaitCheckOfAdopted(Host host, ErlangNode paused) {
-        assertThat(entry(host, paused.fullName()).path("source").asText()).isEqualTo("adopted");
+        assertThat(entry(host, paused.fullName()).path("source").asString()).isEqualTo("adopted");
         paused.kill();
         awaitGone(host, paused);
     }
@@ -167,7 +167,7 @@ final class DropInTest {
         DropInNode last = node(Kind.EMBEDDED_RELEASE, column);
         eventually()
                 .untilAsserted(() ->
-                        assertThat(entry(column.host(), last.fullName()).path("hostIs").asText())
+                        assertThat(entry(column.host(), last.fullName()).path("hostIs").asString())
                                 .isEqualTo(expected));
     }
 
@@ -189,7 +189,7 @@ final class DropInTest {
                 .epmesh(
                         "add-node",
                         node,
-                        entry(verifier(), node).path("port").asText(),
+                        entry(verifier(), node).path("port").asString(),
                         "--override")
                 .orFail();
         assertThat(verifier().epmesh("doctor", node).out()).contains("was not checked, since");
@@ -226,7 +226,7 @@ final class DropInTest {
         eventually()
                 .untilAsserted(() ->
                         assertThat(names(at))
-                                .noneMatch(it -> it.path("name").asText().equals(node.name())));
+                                .noneMatch(it -> it.path("name").asString().equals(node.name())));
     }
 
     @AfterAll
@@ -250,8 +250,8 @@ final class DropInTest {
 
         if (column.isOrphaned()) {
             JsonNode entry = entry(verifier(), node.fullName());
-            assertThat(entry.path("state").asText()).isEqualTo("orphaned");
-            node.callAt(Integer.parseInt(entry.path("port").asText())).orFail();
+            assertThat(entry.path("state").asString()).isEqualTo("orphaned");
+            node.callAt(Integer.parseInt(entry.path("port").asString())).orFail();
         } else {
             node.call().orFail();
         }
@@ -288,7 +288,7 @@ final class DropInTest {
 
     private static JsonNode entry(Host at, String node) {
         return names(at).stream()
-                .filter(it -> it.path("node").asText().equals(node))
+                .filter(it -> it.path("node").asString().equals(node))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(at + " does not list " + node));
     }

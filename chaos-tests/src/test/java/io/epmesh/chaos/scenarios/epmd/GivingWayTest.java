@@ -44,7 +44,7 @@ final class GivingWayTest {
 
             eventually().until(() -> h2.api("status").path("joined").asBoolean());
             assertThat(h2.api("peers").findParents("id"))
-                    .extracting(peer -> peer.path("gossipAddress").asText())
+                    .extracting(peer -> peer.path("gossipAddress").asString())
                     .containsExactlyInAnyOrder(h1.address() + ":14370", h2.address() + ":4370");
             assertThat(h2.epmesh("doctor").out()).containsPattern("ok +join h1");
         }
@@ -106,7 +106,7 @@ final class GivingWayTest {
                 peer.restart();
                 peer.awaitHttp();
                 assertThat(host.api("peers").findParents("id"))
-                        .extracting(it -> it.path("gossipAddress").asText())
+                        .extracting(it -> it.path("gossipAddress").asString())
                         .containsExactly(host.address() + ":4370");
             } finally {
                 host.kill(node);

@@ -119,7 +119,7 @@ final class HeldPortTest {
     private static void checkAllAreLive(Host host, List<ErlangNode> nodes) {
         assertThat(host.api("names?scope=local").findParents("node"))
                 .hasSize(nodes.size())
-                .allSatisfy(name -> assertThat(name.path("source").asText()).isEqualTo("live"));
+                .allSatisfy(name -> assertThat(name.path("source").asString()).isEqualTo("live"));
     }
 
     private static int toEpmdOfAll(List<ErlangNode> nodes) throws IOException {

@@ -99,8 +99,8 @@ final class NodeKindsTest {
 
     private static void checkSource(String fullName, String source) {
         assertThat(host.api("names?scope=local").findParents("node"))
-                .filteredOn(name -> name.path("node").asText().equals(fullName))
+                .filteredOn(name -> name.path("node").asString().equals(fullName))
                 .singleElement()
-                .satisfies(name -> assertThat(name.path("source").asText()).isEqualTo(source));
+                .satisfies(name -> assertThat(name.path("source").asString()).isEqualTo(source));
     }
 }

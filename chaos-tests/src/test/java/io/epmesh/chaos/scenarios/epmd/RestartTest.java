@@ -298,9 +298,10 @@ final class RestartTest {
     private void checkSource(List<ErlangNode> nodes, String source) {
         for (ErlangNode node : nodes) {
             assertThat(host.api("names?scope=local").findParents("node"))
-                    .filteredOn(name -> name.path("node").asText().equals(node.fullName()))
+                    .filteredOn(name -> name.path("node").asString().equals(node.fullName()))
                     .singleElement()
-                    .satisfies(name -> assertThat(name.path("source").asText()).isEqualTo(source));
+                    .satisfies(
+                            name -> assertThat(name.path("source").asString()).isEqualTo(source));
         }
     }
 }

@@ -430,11 +430,11 @@ final class MemberTest {
     private static void awaitOnlyEntry(ErlangNode node, Host owner, Host observer) {
         eventually()
                 .untilAsserted(() -> {
-                    String id = owner.api("status").path("self").asText();
+                    String id = owner.api("status").path("self").asString();
                     assertThat(node.eval("epmesh:info().")).contains(id, "registered => mesh");
                     assertThat(observer.api("names?scope=mesh").findParents("node"))
                             .singleElement()
-                            .satisfies(it -> assertThat(it.path("peer").asText()).isEqualTo(id));
+                            .satisfies(it -> assertThat(it.path("peer").asString()).isEqualTo(id));
                 });
     }
 

@@ -90,7 +90,7 @@ final class MovedMappingTest {
                 awaitMappings(moving, MOVED);
                 awaitReaches(client, app);
                 awaitReaches(ordinary, app);
-                assertThat(moving.api("nodes/app@web").path("source").asText())
+                assertThat(moving.api("nodes/app@web").path("source").asString())
                         .isEqualTo("mapping");
             }
         }
@@ -150,13 +150,13 @@ final class MovedMappingTest {
     }
 
     private static String address(Host host, String node) {
-        return host.api("nodes/" + node).path("address").asText();
+        return host.api("nodes/" + node).path("address").asString();
     }
 
     private static void awaitPeers(Host host, String... states) {
         eventually()
                 .untilAsserted(() ->
-                        assertThat(host.api("peers").findValuesAsText("state"))
+                        assertThat(host.api("peers").findValuesAsString("state"))
                                 .as("peers on %s", host)
                                 .containsExactlyInAnyOrder(states));
     }
@@ -166,8 +166,8 @@ final class MovedMappingTest {
                 .untilAsserted(() ->
                         assertThat(host.api("mappings").findParents("node"))
                                 .as("mappings on %s", host)
-                                .filteredOn(it -> it.path("address").asText().equals(address))
-                                .extracting(it -> it.path("node").asText())
+                                .filteredOn(it -> it.path("address").asString().equals(address))
+                                .extracting(it -> it.path("node").asString())
                                 .containsExactlyInAnyOrderElementsOf(MAPPED));
     }
 

@@ -268,7 +268,7 @@ final class WhoReachesWhatTest {
     private static void awaitKnown(Host host) {
         eventually()
                 .untilAsserted(() -> {
-                    assertThat(host.api("names").findValuesAsText("node"))
+                    assertThat(host.api("names").findValuesAsString("node"))
                             .containsAll(TARGETS.stream().map(Target::node).toList());
                     assertThat(data(host, "hosts"))
                             .content()

@@ -148,8 +148,8 @@ final class FullDiskTest {
         eventually()
                 .untilAsserted(() ->
                         assertThat(host.api("status").findParents("path"))
-                                .allMatch(it -> it.path("reason").asText().equals(FULL))
-                                .extracting(it -> it.path("kind").asText())
+                                .allMatch(it -> it.path("reason").asString().equals(FULL))
+                                .extracting(it -> it.path("kind").asString())
                                 .containsExactlyInAnyOrder(kinds));
     }
 

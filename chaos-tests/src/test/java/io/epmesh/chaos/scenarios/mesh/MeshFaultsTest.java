@@ -122,11 +122,11 @@ final class MeshFaultsTest {
     private static void checkPeerOfH2(Host host, String state) {
         assertThat(host.api("peers").findParents("id"))
                 .as("peers on %s", host)
-                .filteredOn(peer -> !peer.path("state").asText().equals("up"))
+                .filteredOn(peer -> !peer.path("state").asString().equals("up"))
                 .singleElement()
                 .satisfies(peer -> {
                     assertThat(peer.toString()).contains("h2");
-                    assertThat(peer.path("state").asText()).isEqualTo(state);
+                    assertThat(peer.path("state").asString()).isEqualTo(state);
                 });
     }
 }

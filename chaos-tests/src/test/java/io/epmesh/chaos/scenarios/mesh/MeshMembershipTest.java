@@ -50,7 +50,7 @@ final class MeshMembershipTest {
 
     private static void checkStates(Host host, String... states) {
         assertThat(host.api("peers").findParents("id"))
-                .extracting(peer -> peer.path("state").asText())
+                .extracting(peer -> peer.path("state").asString())
                 .containsExactlyInAnyOrder(states);
     }
 

@@ -45,7 +45,7 @@ final class MeshNodesTest {
             Finished names = host.epmesh("names", "--format", "json").orFail();
             assertThat(names.json().findParents("node"))
                     .as("names on %s", host)
-                    .extracting(name -> name.path("node").asText())
+                    .extracting(name -> name.path("node").asString())
                     .containsExactlyInAnyOrder("rabbit@h1", "rabbit@h2", "rabbit@h3", "a@h1");
         }
         assertThat(mesh().host(1).epmdOf("h2").names()).containsExactly("name rabbit at port 9102");
@@ -69,7 +69,7 @@ final class MeshNodesTest {
                     .as("%s on %s", lookup, host)
                     .singleElement()
                     .satisfies(answer ->
-                            assertThat(answer.path("port").asText()).isEqualTo("" + node.port()));
+                            assertThat(answer.path("port").asString()).isEqualTo("" + node.port()));
         }
     }
 
@@ -104,7 +104,7 @@ final class MeshNodesTest {
                     .as("%s on %s", lookup, host)
                     .singleElement()
                     .satisfies(answer ->
-                            assertThat(answer.path("address").asText()).isEqualTo("10.0.0.9"));
+                            assertThat(answer.path("address").asString()).isEqualTo("10.0.0.9"));
         }
 
         mesh().host(3).epmesh("remove-node", node).orFail();

@@ -4,7 +4,6 @@ import static io.epmesh.chaos.hosts.Polling.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.hosts.ErlangClient;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Finished;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import tools.jackson.databind.JsonNode;
 
 /// Mixes the peers, commands and Erlang clients of the previous release with those of this build.
 /// Host h1 begins with the previous release, and h2 with this build. Each has a node of both.
@@ -143,7 +143,7 @@ final class PreviousReleaseTest {
     private static void awaitRules(Operator reader, String field, String... values) {
         eventually()
                 .untilAsserted(() ->
-                        assertThat(reader.json("cables").required("cuts").findValuesAsText(field))
+                        assertThat(reader.json("cables").required("cuts").findValuesAsString(field))
                                 .containsExactly(values));
     }
 
@@ -158,7 +158,7 @@ final class PreviousReleaseTest {
 
         eventually()
                 .untilAsserted(() ->
-                        assertThat(reader.json("mappings").findValuesAsText("node"))
+                        assertThat(reader.json("mappings").findValuesAsString("node"))
                                 .containsExactly(name + "1@far", name + "2@far"));
         String port = "{ok, #{port := Port}} = epmesh:lookup('%s2@far'), Port.".formatted(name);
         for (Cable cable : cables) {
@@ -174,7 +174,7 @@ final class PreviousReleaseTest {
                                 .hasLineCount(1));
         assertThat(operator.run("forget", "--orphaned", "--older-than=1h", "--dry-run").out())
                 .contains("no peer to forget");
-        assertThat(operator.json("peers").findValuesAsText("state"))
+        assertThat(operator.json("peers").findValuesAsString("state"))
                 .containsExactlyInAnyOrder("up", "up", "orphaned");
     }
 
@@ -197,7 +197,7 @@ final class PreviousReleaseTest {
         Operator previous = new Operator(Build.PREVIOUS, h1);
         addRule(current, "slow", "--bandwidth=1MB/s");
         JsonNode mappings = previous.json("mappings");
-        assertThat(mappings.findValuesAsText("node")).hasSize(2);
+        assertThat(mappings.findValuesAsString("node")).hasSize(2);
         second.stop();
         first.stop();
 
@@ -272,7 +272,7 @@ final class PreviousReleaseTest {
     }
 
     private static String peerId(Host host) {
-        return new Operator(Build.CURRENT, host).json("version").required("peer").asText();
+        return new Operator(Build.CURRENT, host).json("version").required("peer").asString();
     }
 
     private static String launcher(Build build) {

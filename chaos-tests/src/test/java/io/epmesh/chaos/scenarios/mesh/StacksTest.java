@@ -180,7 +180,7 @@ final class StacksTest {
                         assertThat(hosts.host(observer).api("peers").findParents("id"))
                                 .as("h%d is %s on h%d", host, state, observer)
                                 .filteredOn(peer -> peer.toString().contains("\"h" + host + "\""))
-                                .extracting(peer -> peer.path("state").asText())
+                                .extracting(peer -> peer.path("state").asString())
                                 .containsExactly(state));
     }
 

@@ -24,7 +24,7 @@ final class ChangingNetworkTest {
                     .untilAsserted(() ->
                             assertThat(host.api("peers").findParents("id"))
                                     .as("peers on %s", host)
-                                    .filteredOn(peer -> peer.path("state").asText().equals("up"))
+                                    .filteredOn(peer -> peer.path("state").asString().equals("up"))
                                     .hasSize(hosts.all().size()));
         }
     }
@@ -52,7 +52,7 @@ final class ChangingNetworkTest {
             }
             awaitMet(hosts);
             assertThat(hosts.host(1).api("peers").findParents("id"))
-                    .extracting(peer -> peer.path("gossipAddress").asText())
+                    .extracting(peer -> peer.path("gossipAddress").asString())
                     .containsExactlyInAnyOrder("10.213.77.1:4370", "10.213.77.2:4370");
         }
     }
@@ -77,8 +77,8 @@ final class ChangingNetworkTest {
         eventually()
                 .untilAsserted(() ->
                         assertThat(observer.api("peers").findParents("id"))
-                                .filteredOn(peer -> peer.path("state").asText().equals("up"))
-                                .extracting(peer -> peer.path("gossipAddress").asText())
+                                .filteredOn(peer -> peer.path("state").asString().equals("up"))
+                                .extracting(peer -> peer.path("gossipAddress").asString())
                                 .contains(address + ":4370"));
     }
 
@@ -265,9 +265,9 @@ final class ChangingNetworkTest {
                                 assertThat(hosts.host(2).api("names").findParents("node"))
                                         .singleElement()
                                         .satisfies(it -> {
-                                            assertThat(it.path("address").asText())
+                                            assertThat(it.path("address").asString())
                                                     .isEqualTo("10.213.77.101");
-                                            assertThat(it.path("state").asText()).isEqualTo("up");
+                                            assertThat(it.path("state").asString()).isEqualTo("up");
                                         }));
                 assertThat(node.fullName()).isEqualTo("a@h1");
             }

@@ -19,7 +19,7 @@ final class DiscoveryTest {
                 .untilAsserted(() ->
                         assertThat(host.api("peers").findParents("id"))
                                 .as("peers on %s", host)
-                                .filteredOn(peer -> peer.path("state").asText().equals("up"))
+                                .filteredOn(peer -> peer.path("state").asString().equals("up"))
                                 .hasSize(count));
     }
 

@@ -42,7 +42,7 @@ final class Ipv6Test {
                         .as("%s", lookup)
                         .singleElement()
                         .satisfies(answer ->
-                                assertThat(answer.path("address").asText())
+                                assertThat(answer.path("address").asString())
                                         .isEqualTo("fd00:213:77:0:0:0:0:2"));
             }
         }

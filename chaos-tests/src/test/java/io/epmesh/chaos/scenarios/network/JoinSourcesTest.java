@@ -36,7 +36,7 @@ final class JoinSourcesTest {
     private static void checkAreUp(Host host, int peers) {
         assertThat(host.api("peers").findParents("id"))
                 .as("peers on %s", host)
-                .filteredOn(peer -> peer.path("state").asText().equals("up"))
+                .filteredOn(peer -> peer.path("state").asString().equals("up"))
                 .hasSize(peers);
     }
 

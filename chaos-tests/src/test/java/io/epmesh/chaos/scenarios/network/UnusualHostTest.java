@@ -103,7 +103,7 @@ final class UnusualHostTest {
             eventually()
                     .untilAsserted(() ->
                             assertThat(host.api("cables").findParents("source"))
-                                    .extracting(cable -> cable.path("source").asText())
+                                    .extracting(cable -> cable.path("source").asString())
                                     .containsExactly("a@h1", "a@h1"));
             assertThat(host.epmesh("doctor").out())
                     .containsPattern("end if this peer stops: [12]\n");

@@ -6,7 +6,6 @@ import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.hosts.EpmdClient;
 import io.epmesh.chaos.hosts.ErlangClient;
 import io.epmesh.chaos.hosts.ErlangNode;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// A container without its own peer, whose unmodified nodes register with the peer of its host.
 /// Here h2 is a container on h1, and h3 is another host of the mesh. What h2 sends to port 4369 on
@@ -58,9 +58,9 @@ final class ContainerTest {
 
     private static void checkAddress(Host asked, String node, String address, String source) {
         JsonNode found = asked.api("nodes/" + node);
-        assertThat(found.path("address").asText()).isEqualTo(address);
-        assertThat(found.path("source").asText()).isEqualTo(source);
-        assertThat(found.path("hostIs").asText()).isEqualTo("verified");
+        assertThat(found.path("address").asString()).isEqualTo(address);
+        assertThat(found.path("source").asString()).isEqualTo(source);
+        assertThat(found.path("hostIs").asString()).isEqualTo("verified");
     }
 
     @Test
@@ -121,7 +121,7 @@ final class ContainerTest {
             Peer peer = startPeer(h1, container, "register-allow = 10.213.77.2/32");
             try (ErlangNode node = ErlangNode.start(container, "c", PORT)) {
                 eventually().untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
-                String since = h1.api("nodes/c@h2").path("since").asText();
+                String since = h1.api("nodes/c@h2").path("since").asString();
                 SavedNodes.awaitFullName(h1, node);
                 container.signal("STOP", node.process());
                 refuseEpmd("-I", container, h1);
@@ -140,7 +140,7 @@ final class ContainerTest {
                 eventually()
                         .untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "adopted"));
                 assertThat(h1.epmdOf("127.0.0.1").lookup("c")).hasValue(PORT);
-                assertThat(h1.api("nodes/c@h2").path("since").asText()).isEqualTo(since);
+                assertThat(h1.api("nodes/c@h2").path("since").asString()).isEqualTo(since);
                 assertThat(peer.log()).contains("adopted late");
                 refuseEpmd("-D", container, h1);
                 eventually().untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
@@ -158,7 +158,7 @@ final class ContainerTest {
             Peer peer = startPeer(h1, container, "register-allow = 10.213.77.2/32");
             try (ErlangNode node = ErlangNode.start(container, "c", PORT)) {
                 eventually().untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
-                String since = h1.api("nodes/c@h2").path("since").asText();
+                String since = h1.api("nodes/c@h2").path("since").asString();
                 SavedNodes.awaitFullName(h1, node);
                 assertThat(node.eval("net_kernel:allow([friend@h9]).")).isEqualTo("ok");
 
@@ -176,7 +176,7 @@ final class ContainerTest {
                     }
                     eventually()
                             .untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
-                    assertThat(h1.api("nodes/c@h2").path("since").asText()).isEqualTo(since);
+                    assertThat(h1.api("nodes/c@h2").path("since").asString()).isEqualTo(since);
                 }
             }
         }

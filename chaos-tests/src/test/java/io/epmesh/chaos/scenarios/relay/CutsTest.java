@@ -6,7 +6,6 @@ import static io.epmesh.chaos.hosts.Polling.throughout;
 import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.hosts.Action;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Finished;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// Tests cuts between unmodified nodes on three hosts. The hosts accept only gossip and relay
 /// traffic from each other, over TLS, and the nodes listen only on loopback. Each cut is made with
@@ -114,7 +114,8 @@ final class CutsTest {
         assertThat(host.api("names?match=*@mesh").findParents("hostIs"))
                 .as("nodes as %s knows them", host)
                 .hasSize(NODES.size())
-                .allSatisfy(name -> assertThat(name.path("hostIs").asText()).isEqualTo("verified"));
+                .allSatisfy(
+                        name -> assertThat(name.path("hostIs").asString()).isEqualTo("verified"));
     }
 
     @AfterAll
@@ -180,7 +181,7 @@ final class CutsTest {
         eventually()
                 .untilAsserted(() ->
                         assertThat(elsewhere.api("cables").findParents("source"))
-                                .extracting(cable -> cable.path("relay").asText())
+                                .extracting(cable -> cable.path("relay").asString())
                                 .containsExactlyInAnyOrder("h1", "h2"));
         p1.send(p2, "there");
         p2.send(p1, "back");
@@ -399,8 +400,8 @@ final class CutsTest {
                 .as("cables of %s", host)
                 .singleElement()
                 .satisfies(cable -> {
-                    assertThat(cable.path("state").asText()).isEqualTo(state);
-                    assertThat(cable.findParents("effect").getFirst().path("effect").asText())
+                    assertThat(cable.path("state").asString()).isEqualTo(state);
+                    assertThat(cable.findParents("effect").getFirst().path("effect").asString())
                             .isEqualTo(effect);
                 });
     }
@@ -408,9 +409,9 @@ final class CutsTest {
     private static List<JsonNode> cables(Host host) {
         Predicate<JsonNode> ofTicklessNodes =
                 cable ->
-                        cable.path("source").asText().equals("p1@mesh")
-                                && cable.path("target").asText().equals("p2@mesh")
-                                && cable.path("relay").asText().equals(host.name());
+                        cable.path("source").asString().equals("p1@mesh")
+                                && cable.path("target").asString().equals("p2@mesh")
+                                && cable.path("relay").asString().equals(host.name());
         return host.api("cables").findParents("source").stream().filter(ofTicklessNodes).toList();
     }
 }

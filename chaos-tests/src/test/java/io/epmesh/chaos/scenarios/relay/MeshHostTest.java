@@ -282,9 +282,9 @@ final class MeshHostTest {
                 .extracting(cable ->
                         "%s: %s %s"
                                 .formatted(
-                                        cable.path("relay").asText(),
-                                        cable.path("source").asText(),
-                                        cable.path("target").asText()))
+                                        cable.path("relay").asString(),
+                                        cable.path("source").asString(),
+                                        cable.path("target").asString()))
                 .containsExactlyInAnyOrder(cables);
     }
 
@@ -297,8 +297,8 @@ final class MeshHostTest {
     /// The address of the host whose node wins.
     private static String winnerAt(Host host) {
         return host.api("names?match=y@mesh").findParents("winner").stream()
-                .filter(name -> name.path("winner").asText().equals("true"))
-                .map(name -> name.path("address").asText())
+                .filter(name -> name.path("winner").asString().equals("true"))
+                .map(name -> name.path("address").asString())
                 .findFirst()
                 .orElse("");
     }
@@ -308,7 +308,7 @@ final class MeshHostTest {
                 .as("y@mesh as %s knows it", host)
                 .hasSize(2)
                 .allSatisfy(
-                        name -> assertThat(name.path("conflicting").asText()).isEqualTo("true"));
+                        name -> assertThat(name.path("conflicting").asString()).isEqualTo("true"));
         assertThat(winnerAt(host)).as("winner at %s", host).isEqualTo(winner);
     }
 
@@ -328,7 +328,7 @@ final class MeshHostTest {
                                     .as("nodes of the mesh host, as %s knows them", host)
                                     .hasSize(count)
                                     .allSatisfy(name ->
-                                            assertThat(name.path("hostIs").asText())
+                                            assertThat(name.path("hostIs").asString())
                                                     .isEqualTo("verified")));
         }
     }
@@ -337,7 +337,7 @@ final class MeshHostTest {
         for (Host host : hosts.all()) {
             assertThat(host.api("peers").findParents("id"))
                     .hasSize(hosts.all().size())
-                    .allSatisfy(peer -> assertThat(peer.path("state").asText()).isEqualTo("up"));
+                    .allSatisfy(peer -> assertThat(peer.path("state").asString()).isEqualTo("up"));
         }
     }
 }

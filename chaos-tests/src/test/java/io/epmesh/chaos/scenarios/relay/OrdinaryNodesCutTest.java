@@ -188,7 +188,7 @@ final class OrdinaryNodesCutTest {
     private static void checkCables(String... expected) {
         assertThat(hosts.host(1).api("cables").findParents("source"))
                 .extracting(cable ->
-                        cable.path("source").asText() + " " + cable.path("target").asText())
+                        cable.path("source").asString() + " " + cable.path("target").asString())
                 .contains(expected);
     }
 

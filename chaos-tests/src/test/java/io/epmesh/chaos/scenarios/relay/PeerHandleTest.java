@@ -80,7 +80,7 @@ final class PeerHandleTest {
 
     private static List<String> effects(Host host) {
         return host.api("cables").findParents("effect").stream()
-                .map(it -> it.path("effect").asText())
+                .map(it -> it.path("effect").asString())
                 .toList();
     }
 }

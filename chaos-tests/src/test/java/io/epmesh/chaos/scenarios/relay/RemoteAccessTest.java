@@ -283,7 +283,7 @@ final class RemoteAccessTest {
         eventually()
                 .untilAsserted(() ->
                         assertThat(gateway.api("names?scope=mesh").findParents("node"))
-                                .extracting(it -> it.path("node").asText())
+                                .extracting(it -> it.path("node").asString())
                                 .contains(nodes));
     }
 

@@ -1,11 +1,11 @@
 package io.epmesh.addon.http;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.jr.ob.JSON;
-import java.io.IOException;
+import io.epmesh.api.json.StrictJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 
 /// A request body: one JSON object. Its getters throw `IllegalArgumentException` if a field has
 /// another type, or is required and missing.
@@ -15,9 +15,9 @@ record JsonBody(Map<?, ?> values) {
     /// @param fields the allowed field names
     /// @throws IllegalArgumentException if the body is not such an object
     static JsonBody parse(String body, Set<String> fields) {
-        try (JsonParser json = JSON.std.createParser(body)) {
-            json.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
-            if (!(JSON.std.anyFrom(json) instanceof Map<?, ?> values) || json.nextToken() != null) {
+        try (JsonParser json = StrictJson.READER.createParser(body)) {
+            if (!(StrictJson.READER.anyFrom(json) instanceof Map<?, ?> values)
+                    || json.nextToken() != null) {
                 throw new IllegalArgumentException(INVALID);
             }
             for (Object field : values.keySet()) {
@@ -27,7 +27,7 @@ record JsonBody(Map<?, ?> values) {
                 }
             }
             return new JsonBody(values);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException(INVALID, e);
         }
     }

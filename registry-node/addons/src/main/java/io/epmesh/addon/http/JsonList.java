@@ -2,7 +2,6 @@ package io.epmesh.addon.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.api.json.MeshJson;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 
 /// Writes `{"FIELD":[…]}` in parts.
 final class JsonList<T> {

@@ -1,24 +1,23 @@
 package io.epmesh.addon.http;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.api.json.MeshJson;
 import io.epmesh.names.table.NameTable;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
 
 /// Writes as JSON which optional servers run: the peers' relays, and this peer's name server.
 final class ServicesJson {
     private ServicesJson() {}
 
     /// Writes `{"relays":[ID,…],"dns":"ADDRESS:PORT"}`.
-    static void write(OutputStream out, NameTable table, Optional<String> dns) throws IOException {
+    static void write(OutputStream out, NameTable table, Optional<String> dns) {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
             MeshJson.array(json, "relays", relays(table), JsonGenerator::writeString);
             if (dns.isPresent()) {
-                json.writeStringField("dns", dns.get());
+                json.writeStringProperty("dns", dns.get());
             }
             json.writeEndObject();
         }

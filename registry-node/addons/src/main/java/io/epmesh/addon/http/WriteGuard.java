@@ -1,17 +1,16 @@
 package io.epmesh.addon.http;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.json.MeshJson;
 import io.epmesh.base.system.ClientUser;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import tools.jackson.core.JsonGenerator;
 
 /// Decides which requests may write. The required header `X-Epmesh` forces a page of another origin
 /// into a CORS preflight, which is rejected. A client that is not the [Operator] may only read.
@@ -48,11 +47,11 @@ record WriteGuard(Operator operator) {
                                 : Reply.error(HttpResponseStatus.FORBIDDEN, refusal));
     }
 
-    private static void needsToken(OutputStream out) throws IOException {
+    private static void needsToken(OutputStream out) {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
-            json.writeStringField("error", NOT_AUTHORIZED);
-            json.writeBooleanField("needsToken", true);
+            json.writeStringProperty("error", NOT_AUTHORIZED);
+            json.writeBooleanProperty("needsToken", true);
             json.writeEndObject();
         }
     }

@@ -1,7 +1,5 @@
 package io.epmesh.api.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.report.Staleness;
 import io.epmesh.gossip.WriteOutcome;
@@ -12,67 +10,70 @@ import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.watch.NameUpdate;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /// Defines the JSON of the HTTP interface and of `--format json`. Each method writes one value in
 /// UTF-8 and leaves the stream open.
 public final class MeshJson {
     private static final JsonFactory FACTORY =
-            JsonFactory.builder().build().disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+            JsonFactory.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
 
     private MeshJson() {}
 
     /// Writes `{"names":[…]}`.
-    public static void names(OutputStream out, List<NodeEntry> names) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public static void names(OutputStream out, List<NodeEntry> names) {
+        try (JsonGenerator json = generator(out)) {
             list(json, "names", names, MeshJson::node);
         }
     }
 
-    public static void node(OutputStream out, NodeEntry node) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public static void node(OutputStream out, NodeEntry node) {
+        try (JsonGenerator json = generator(out)) {
             node(json, node);
         }
     }
 
-    public static void mapping(OutputStream out, MappingEntry mapping) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public static void mapping(OutputStream out, MappingEntry mapping) {
+        try (JsonGenerator json = generator(out)) {
             mapping(json, mapping);
         }
     }
 
     /// Writes `{"peers":[…]}`.
-    public static void peers(OutputStream out, List<PeerEntry> peers) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public static void peers(OutputStream out, List<PeerEntry> peers) {
+        try (JsonGenerator json = generator(out)) {
             list(json, "peers", peers, MeshJson::peer);
         }
     }
 
     /// Writes `{"mappings":[…]}`.
-    public static void mappings(OutputStream out, List<MappingEntry> mappings) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public static void mappings(OutputStream out, List<MappingEntry> mappings) {
+        try (JsonGenerator json = generator(out)) {
             list(json, "mappings", mappings, MeshJson::mapping);
         }
     }
 
     /// Writes `{"settings":[{"key","value","origin"}]}`.
-    public static void settings(OutputStream out, List<Setting> settings) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public static void settings(OutputStream out, List<Setting> settings) {
+        try (JsonGenerator json = generator(out)) {
             list(json, "settings", settings, MeshJson::setting);
         }
     }
 
     /// Writes an update from a watch of names: `{"kind","more","nodes":[…],"gone":[…]}`.
-    public static void update(OutputStream out, NameUpdate update) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public static void update(OutputStream out, NameUpdate update) {
+        try (JsonGenerator json = generator(out)) {
             json.writeStartObject();
-            json.writeStringField("kind", lower(update.kind()));
-            json.writeBooleanField("more", update.more());
+            json.writeStringProperty("kind", lower(update.kind()));
+            json.writeBooleanProperty("more", update.more());
             array(json, "nodes", update.nodes(), MeshJson::node);
             array(json, "gone", update.gone(), (j, name) -> j.writeString(name.toString()));
             json.writeEndObject();
@@ -80,118 +81,118 @@ public final class MeshJson {
     }
 
     /// Writes an object of strings, such as a version or the outcome of a write.
-    public static void texts(OutputStream out, Map<String, String> fields) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public static void texts(OutputStream out, Map<String, String> fields) {
+        try (JsonGenerator json = generator(out)) {
             json.writeStartObject();
             for (Map.Entry<String, String> field : fields.entrySet()) {
-                json.writeStringField(field.getKey(), field.getValue());
+                json.writeStringProperty(field.getKey(), field.getValue());
             }
             json.writeEndObject();
         }
     }
 
     /// Writes the result of a removal that has succeeded.
-    public static void removal(OutputStream out, WriteOutcome.Done done) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public static void removal(OutputStream out, WriteOutcome.Done done) {
+        try (JsonGenerator json = generator(out)) {
             json.writeStartObject();
-            json.writeStringField("result", "done");
-            json.writeBooleanField("removed", done.changed());
+            json.writeStringProperty("result", "done");
+            json.writeBooleanProperty("removed", done.changed());
             json.writeEndObject();
         }
     }
 
     /// Writes `{"warning":{"caughtUp","unreached":[…],"text"}}`.
-    public static void warning(OutputStream out, Staleness warning) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public static void warning(OutputStream out, Staleness warning) {
+        try (JsonGenerator json = generator(out)) {
             json.writeStartObject();
-            json.writeObjectFieldStart("warning");
-            json.writeBooleanField("caughtUp", warning.caughtUp());
+            json.writeObjectPropertyStart("warning");
+            json.writeBooleanProperty("caughtUp", warning.caughtUp());
             array(json, "unreached", warning.unreached(), JsonGenerator::writeString);
-            json.writeStringField("text", warning.sentence());
+            json.writeStringProperty("text", warning.sentence());
             json.writeEndObject();
             json.writeEndObject();
         }
     }
 
     /// Writes an object of numbers, such as the outcome of an import.
-    public static void counts(OutputStream out, Map<String, Integer> counts) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public static void counts(OutputStream out, Map<String, Integer> counts) {
+        try (JsonGenerator json = generator(out)) {
             json.writeStartObject();
             for (Map.Entry<String, Integer> count : counts.entrySet()) {
-                json.writeNumberField(count.getKey(), count.getValue());
+                json.writeNumberProperty(count.getKey(), count.getValue());
             }
             json.writeEndObject();
         }
     }
 
-    public static void flag(OutputStream out, String name, boolean value) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public static void flag(OutputStream out, String name, boolean value) {
+        try (JsonGenerator json = generator(out)) {
             json.writeStartObject();
-            json.writeBooleanField(name, value);
+            json.writeBooleanProperty(name, value);
             json.writeEndObject();
         }
     }
 
-    public static void node(JsonGenerator json, NodeEntry node) throws IOException {
+    public static void node(JsonGenerator json, NodeEntry node) {
         json.writeStartObject();
         nodeName(json, node.node());
-        json.writeStringField("hostIs", lower(node.hostIs()));
-        json.writeStringField("address", node.address());
-        json.writeNumberField("port", node.port());
-        json.writeStringField("type", lower(node.type()));
-        json.writeStringField("source", lower(node.source()));
-        json.writeStringField("state", lower(node.state()));
+        json.writeStringProperty("hostIs", lower(node.hostIs()));
+        json.writeStringProperty("address", node.address());
+        json.writeNumberProperty("port", node.port());
+        json.writeStringProperty("type", lower(node.type()));
+        json.writeStringProperty("source", lower(node.source()));
+        json.writeStringProperty("state", lower(node.state()));
         optional(json, "peer", node.peer());
         if (node.creation().isPresent()) {
-            json.writeNumberField("creation", node.creation().getAsLong());
+            json.writeNumberProperty("creation", node.creation().getAsLong());
         }
-        json.writeStringField("since", node.since().toString());
-        json.writeNumberField("highestVersion", node.protocol().highestVersion());
-        json.writeNumberField("lowestVersion", node.protocol().lowestVersion());
-        json.writeNumberField("protocol", node.protocol().protocol());
-        json.writeBooleanField("winner", node.winner());
-        json.writeBooleanField("conflicting", node.conflicting());
+        json.writeStringProperty("since", node.since().toString());
+        json.writeNumberProperty("highestVersion", node.protocol().highestVersion());
+        json.writeNumberProperty("lowestVersion", node.protocol().lowestVersion());
+        json.writeNumberProperty("protocol", node.protocol().protocol());
+        json.writeBooleanProperty("winner", node.winner());
+        json.writeBooleanProperty("conflicting", node.conflicting());
         json.writeEndObject();
     }
 
-    public static void peer(JsonGenerator json, PeerEntry peer) throws IOException {
+    public static void peer(JsonGenerator json, PeerEntry peer) {
         json.writeStartObject();
-        json.writeStringField("id", peer.id());
+        json.writeStringProperty("id", peer.id());
         array(json, "hosts", peer.hosts(), JsonGenerator::writeString);
-        json.writeStringField("state", lower(peer.state()));
+        json.writeStringProperty("state", lower(peer.state()));
         array(json, "advertise", peer.advertise(), JsonGenerator::writeString);
-        json.writeNumberField("epmdPort", peer.epmdPort());
-        json.writeStringField("gossipAddress", peer.gossipAddress());
-        json.writeStringField("version", peer.version());
-        json.writeNumberField("incarnation", peer.incarnation());
-        json.writeNumberField("names", peer.names());
+        json.writeNumberProperty("epmdPort", peer.epmdPort());
+        json.writeStringProperty("gossipAddress", peer.gossipAddress());
+        json.writeStringProperty("version", peer.version());
+        json.writeNumberProperty("incarnation", peer.incarnation());
+        json.writeNumberProperty("names", peer.names());
         if (peer.lastHeard().isPresent()) {
-            json.writeNumberField("lastHeardMs", peer.lastHeard().get().toMillis());
+            json.writeNumberProperty("lastHeardMs", peer.lastHeard().get().toMillis());
         }
-        json.writeBooleanField("self", peer.self());
+        json.writeBooleanProperty("self", peer.self());
         json.writeEndObject();
     }
 
-    public static void mapping(JsonGenerator json, MappingEntry mapping) throws IOException {
+    public static void mapping(JsonGenerator json, MappingEntry mapping) {
         json.writeStartObject();
         nodeName(json, mapping.node());
         optional(json, "given", mapping.host());
-        json.writeStringField("address", mapping.address());
-        json.writeNumberField("port", mapping.port());
+        json.writeStringProperty("address", mapping.address());
+        json.writeNumberProperty("port", mapping.port());
         optional(json, "writer", mapping.writer());
-        json.writeStringField("when", mapping.when().toString());
+        json.writeStringProperty("when", mapping.when().toString());
         array(json, "conflicts", mapping.conflicts(), MeshJson::losingWrite);
-        json.writeBooleanField("override", mapping.override());
+        json.writeBooleanProperty("override", mapping.override());
         target(json, mapping.target());
         json.writeEndObject();
     }
 
-    private static void target(JsonGenerator json, MappingTarget target) throws IOException {
-        json.writeObjectFieldStart("target");
-        json.writeStringField("address", target.address());
+    private static void target(JsonGenerator json, MappingTarget target) {
+        json.writeObjectPropertyStart("target");
+        json.writeStringProperty("address", target.address());
         if (target.follows().isPresent()) {
             FollowedHost host = target.follows().get();
-            json.writeStringField("host", host.name());
+            json.writeStringProperty("host", host.name());
             optional(json, "peer", host.peer().map(Object::toString));
             optional(json, "loopback", host.loopback());
             optional(json, "second", host.pinned());
@@ -199,53 +200,49 @@ public final class MeshJson {
         json.writeEndObject();
     }
 
-    private static void losingWrite(JsonGenerator json, MappingEntry.LosingWrite write)
-            throws IOException {
+    private static void losingWrite(JsonGenerator json, MappingEntry.LosingWrite write) {
         json.writeStartObject();
-        json.writeStringField("address", write.address());
-        json.writeNumberField("port", write.port());
+        json.writeStringProperty("address", write.address());
+        json.writeNumberProperty("port", write.port());
         optional(json, "writer", write.writer());
-        json.writeStringField("when", write.when().toString());
+        json.writeStringProperty("when", write.when().toString());
         json.writeEndObject();
     }
 
-    private static void setting(JsonGenerator json, Setting setting) throws IOException {
+    private static void setting(JsonGenerator json, Setting setting) {
         json.writeStartObject();
-        json.writeStringField("key", setting.key());
-        json.writeStringField("value", setting.value());
-        json.writeStringField("origin", setting.origin());
+        json.writeStringProperty("key", setting.key());
+        json.writeStringProperty("value", setting.value());
+        json.writeStringProperty("origin", setting.origin());
         json.writeEndObject();
     }
 
-    private static void nodeName(JsonGenerator json, FullName node) throws IOException {
-        json.writeStringField("node", node.toString());
-        json.writeStringField("name", node.name());
-        json.writeStringField("host", node.host());
+    private static void nodeName(JsonGenerator json, FullName node) {
+        json.writeStringProperty("node", node.toString());
+        json.writeStringProperty("name", node.name());
+        json.writeStringProperty("host", node.host());
     }
 
-    private static void optional(JsonGenerator json, String field, Optional<String> value)
-            throws IOException {
+    private static void optional(JsonGenerator json, String field, Optional<String> value) {
         if (value.isPresent()) {
-            json.writeStringField(field, value.get());
+            json.writeStringProperty(field, value.get());
         }
     }
 
     private static <T> void list(
-            JsonGenerator json, String field, List<T> elements, ElementWriter<T> writer)
-            throws IOException {
+            JsonGenerator json, String field, List<T> elements, ElementWriter<T> writer) {
         json.writeStartObject();
         array(json, field, elements, writer);
         json.writeEndObject();
     }
 
-    public static JsonGenerator generator(OutputStream out) throws IOException {
-        return FACTORY.createGenerator(out);
+    public static JsonGenerator generator(OutputStream out) {
+        return FACTORY.createGenerator(ObjectWriteContext.empty(), out);
     }
 
     public static <T> void array(
-            JsonGenerator json, String field, List<T> elements, ElementWriter<T> writer)
-            throws IOException {
-        json.writeArrayFieldStart(field);
+            JsonGenerator json, String field, List<T> elements, ElementWriter<T> writer) {
+        json.writeArrayPropertyStart(field);
         for (T element : elements) {
             writer.write(json, element);
         }
@@ -257,6 +254,6 @@ public final class MeshJson {
     }
 
     public interface ElementWriter<T> {
-        void write(JsonGenerator json, T element) throws IOException;
+        void write(JsonGenerator json, T element);
     }
 }

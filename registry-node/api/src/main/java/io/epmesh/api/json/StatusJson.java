@@ -1,17 +1,16 @@
 package io.epmesh.api.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.api.disk.UnwrittenFile;
 import io.epmesh.api.report.ConfigurationProblem;
 import io.epmesh.api.report.DivergenceTimes;
 import io.epmesh.api.report.Status;
 import io.epmesh.gossip.discovery.JoinProblem;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
 
 /// Writes the mesh's [Status] as JSON, which shows whether all peers have the same data.
 public final class StatusJson {
@@ -31,17 +30,16 @@ public final class StatusJson {
             boolean joined,
             List<Status.PeerRef> orphaned,
             List<UnwrittenFile> unwritten,
-            List<ConfigurationProblem> configurationProblems)
-            throws IOException {
+            List<ConfigurationProblem> configurationProblems) {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
-            json.writeStringField("self", status.self());
-            json.writeBooleanField("converged", status.converged());
+            json.writeStringProperty("self", status.self());
+            json.writeBooleanProperty("converged", status.converged());
             MeshJson.array(json, "groups", status.groups(), StatusJson::group);
             MeshJson.array(json, "silent", status.silent(), StatusJson::peerRef);
             divergence(json, status.divergence());
             MeshJson.array(json, "orphaned", orphaned, StatusJson::peerRef);
-            json.writeBooleanField("joined", joined);
+            json.writeBooleanProperty("joined", joined);
             MeshJson.array(json, "joinProblems", status.joinProblems(), StatusJson::problem);
             if (!unwritten.isEmpty()) {
                 MeshJson.array(json, "unwritten", unwritten, StatusJson::file);
@@ -50,95 +48,93 @@ public final class StatusJson {
                 MeshJson.array(
                         json, "mistakes", configurationProblems, StatusJson::configurationProblem);
             }
-            json.writeStringField("mesh", meshName);
+            json.writeStringProperty("mesh", meshName);
             json.writeEndObject();
         }
     }
 
-    private static void file(JsonGenerator json, UnwrittenFile file) throws IOException {
+    private static void file(JsonGenerator json, UnwrittenFile file) {
         json.writeStartObject();
-        json.writeStringField("kind", file.kind());
-        json.writeStringField("path", file.path());
-        json.writeStringField("reason", file.reason());
-        json.writeStringField("effect", file.effect());
+        json.writeStringProperty("kind", file.kind());
+        json.writeStringProperty("path", file.path());
+        json.writeStringProperty("reason", file.reason());
+        json.writeStringProperty("effect", file.effect());
         json.writeEndObject();
     }
 
     private static void configurationProblem(
-            JsonGenerator json, ConfigurationProblem configurationProblem) throws IOException {
+            JsonGenerator json, ConfigurationProblem configurationProblem) {
         json.writeStartObject();
-        json.writeStringField("node", configurationProblem.node());
-        json.writeStringField("cause", configurationProblem.cause());
-        json.writeStringField("text", configurationProblem.text());
-        json.writeStringField("advice", configurationProblem.advice());
+        json.writeStringProperty("node", configurationProblem.node());
+        json.writeStringProperty("cause", configurationProblem.cause());
+        json.writeStringProperty("text", configurationProblem.text());
+        json.writeStringProperty("advice", configurationProblem.advice());
         json.writeEndObject();
     }
 
-    private static void problem(JsonGenerator json, JoinProblem problem) throws IOException {
+    private static void problem(JsonGenerator json, JoinProblem problem) {
         json.writeStartObject();
-        json.writeStringField("target", problem.target());
-        json.writeStringField("text", problem.text());
-        json.writeStringField("advice", problem.advice());
+        json.writeStringProperty("target", problem.target());
+        json.writeStringProperty("text", problem.text());
+        json.writeStringProperty("advice", problem.advice());
         json.writeEndObject();
     }
 
-    private static void group(JsonGenerator json, Status.Group group) throws IOException {
+    private static void group(JsonGenerator json, Status.Group group) {
         json.writeStartObject();
-        json.writeStringField("digest", group.digest());
+        json.writeStringProperty("digest", group.digest());
         MeshJson.array(json, "peers", group.peers(), StatusJson::peer);
         json.writeEndObject();
     }
 
-    public static void peerRef(JsonGenerator json, Status.PeerRef peer) throws IOException {
+    public static void peerRef(JsonGenerator json, Status.PeerRef peer) {
         json.writeStartObject();
-        json.writeStringField("id", peer.id());
-        json.writeStringField("host", peer.host());
+        json.writeStringProperty("id", peer.id());
+        json.writeStringProperty("host", peer.host());
         json.writeEndObject();
     }
 
-    private static void peer(JsonGenerator json, Status.PeerRef peer) throws IOException {
+    private static void peer(JsonGenerator json, Status.PeerRef peer) {
         json.writeStartObject();
-        json.writeStringField("id", peer.id());
-        json.writeStringField("host", peer.host());
+        json.writeStringProperty("id", peer.id());
+        json.writeStringProperty("host", peer.host());
         if (peer.measurement().isPresent()) {
             Status.Measurement measurement = peer.measurement().get();
-            json.writeNumberField("uptimeMs", measurement.uptime().toMillis());
+            json.writeNumberProperty("uptimeMs", measurement.uptime().toMillis());
             if (measurement.residentBytes() > 0) {
-                json.writeNumberField("residentBytes", measurement.residentBytes());
+                json.writeNumberProperty("residentBytes", measurement.residentBytes());
             }
             Duration roundTrip = measurement.roundTrip().truncatedTo(ChronoUnit.MICROS);
-            json.writeNumberField("roundTripMs", roundTrip.toNanos() / 1e6);
-            json.writeNumberField("clockAheadMs", measurement.clockAhead().toMillis());
+            json.writeNumberProperty("roundTripMs", roundTrip.toNanos() / 1e6);
+            json.writeNumberProperty("clockAheadMs", measurement.clockAhead().toMillis());
         }
         MeshJson.array(json, "lags", peer.lags(), StatusJson::lag);
         json.writeEndObject();
     }
 
-    private static void lag(JsonGenerator json, Status.Lag lag) throws IOException {
+    private static void lag(JsonGenerator json, Status.Lag lag) {
         json.writeStartObject();
         if (!lag.owner().isEmpty()) {
-            json.writeStringField("owner", lag.owner());
-            json.writeStringField("host", lag.host());
+            json.writeStringProperty("owner", lag.owner());
+            json.writeStringProperty("host", lag.host());
         }
-        json.writeNumberField("missing", lag.missing());
-        json.writeNumberField("ahead", lag.ahead());
+        json.writeNumberProperty("missing", lag.missing());
+        json.writeNumberProperty("ahead", lag.ahead());
         json.writeEndObject();
     }
 
-    private static void divergence(JsonGenerator json, DivergenceTimes.Summary divergence)
-            throws IOException {
-        json.writeObjectFieldStart("spells");
-        json.writeNumberField("count", divergence.count());
+    private static void divergence(JsonGenerator json, DivergenceTimes.Summary divergence) {
+        json.writeObjectPropertyStart("spells");
+        json.writeNumberProperty("count", divergence.count());
         millis(json, "differingMs", divergence.differing());
         millis(json, "lastMs", divergence.last());
         millis(json, "p99Ms", divergence.p99());
         json.writeEndObject();
     }
 
-    private static void millis(JsonGenerator json, String field, Optional<Duration> time)
-            throws IOException {
+    private static void millis(JsonGenerator json, String field, Optional<Duration> time) {
         if (time.isPresent()) {
-            json.writeNumberField(field, time.get().toMillis());
+            json.writeNumberProperty(field, time.get().toMillis());
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.epmesh.cli.health;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.api.config.Obstacle;
 import io.epmesh.api.json.MeshJson;
 import io.epmesh.cli.check.ConfigCheck;
@@ -19,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import tools.jackson.core.JsonGenerator;
 
 /// The command `config check`.
 public final class ConfigCheckCommand implements Command {
@@ -84,11 +84,10 @@ public final class ConfigCheckCommand implements Command {
                 : "no errors found in %s, but see the warnings".formatted(source);
     }
 
-    private static void write(OutputStream out, List<String> errors, List<String> warnings)
-            throws IOException {
+    private static void write(OutputStream out, List<String> errors, List<String> warnings) {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
-            json.writeBooleanField("valid", errors.isEmpty());
+            json.writeBooleanProperty("valid", errors.isEmpty());
             MeshJson.array(json, "errors", errors, JsonGenerator::writeString);
             if (!warnings.isEmpty()) {
                 MeshJson.array(json, "warnings", warnings, JsonGenerator::writeString);

@@ -1,11 +1,6 @@
 package io.epmesh.cli.mappings;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.jr.ob.JSON;
+import io.epmesh.api.json.StrictJson;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
@@ -23,6 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamReadException;
 
 /// The mappings in a file, its errors, and the rows that are not mappings. The file is the JSON of
 /// `mappings --format json`, or a [MappingList].
@@ -117,13 +117,12 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
 
     /// Reads an object with a `mappings` array, or a bare array as `jq` prints it. The entries are
     /// read one at a time, because the values of the largest export would not fit into the heap.
-    private void readJson(String text) throws IOException {
-        JsonParser json = JSON.std.createParser(text);
-        json.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+    private void readJson(String text) {
+        JsonParser json = StrictJson.READER.createParser(text);
         try (json) {
             boolean isWrapped = json.nextToken() == JsonToken.START_OBJECT;
             if (isWrapped) {
-                if ("warning".equals(json.nextFieldName())) { // from a peer's HTTP interface
+                if ("warning".equals(json.nextName())) { // from a peer's HTTP interface
                     json.nextToken();
                     json.skipChildren().nextToken();
                 }
@@ -134,7 +133,7 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
                 expect(json, json.hasToken(JsonToken.START_OBJECT));
                 String start = position(json.currentTokenLocation());
                 Map<String, String> fields = new HashMap<>();
-                flatten("", JSON.std.mapFrom(json), fields);
+                flatten("", StrictJson.READER.mapFrom(json), fields);
                 attempt(start, () -> rows.add(ofFields(start, fields)));
                 if (isRefused()) {
                     return;
@@ -142,7 +141,7 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
             }
             expect(json, !isWrapped || json.nextToken() == JsonToken.END_OBJECT);
             expect(json, json.nextToken() == null);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             // Jackson's details in parentheses describe the parser, not the file.
             String reason = e.getOriginalMessage().replaceFirst("(?s) \\(.*", "");
             errors.add(
@@ -238,13 +237,13 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         return value;
     }
 
-    private static void expect(JsonParser json, boolean holds) throws IOException {
+    private static void expect(JsonParser json, boolean holds) {
         if (!holds) {
-            throw new JsonParseException(json, "unexpected '%s'".formatted(json.getText()));
+            throw new StreamReadException(json, "unexpected '%s'".formatted(json.getString()));
         }
     }
 
-    private static String position(JsonLocation location) {
+    private static String position(TokenStreamLocation location) {
         return location.getLineNr() + ":" + location.getColumnNr();
     }
 }

@@ -1,6 +1,5 @@
 package io.epmesh.cli.peer;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.api.config.Syntax;
 import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.report.Readiness;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.core.JsonGenerator;
 
 /// The command `forget`.
 public final class ForgetCommand implements Command {
@@ -207,27 +207,27 @@ public final class ForgetCommand implements Command {
         }
     }
 
-    private void write(OutputStream out, List<Result> results) throws IOException {
+    private void write(OutputStream out, List<Result> results) {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
-            json.writeBooleanField("dryRun", dryRun);
+            json.writeBooleanProperty("dryRun", dryRun);
             MeshJson.array(json, "peers", results, ForgetCommand::write);
             json.writeEndObject();
         }
     }
 
-    private static void write(JsonGenerator json, Result result) throws IOException {
+    private static void write(JsonGenerator json, Result result) {
         json.writeStartObject();
-        json.writeStringField("peer", result.name());
+        json.writeStringProperty("peer", result.name());
         switch (result.outcome()) {
-            case WriteOutcome.Done _ -> json.writeStringField("result", "done");
+            case WriteOutcome.Done _ -> json.writeStringProperty("result", "done");
             case WriteOutcome.Refused(String reason) -> {
-                json.writeStringField("result", "refused");
-                json.writeStringField("reason", reason);
+                json.writeStringProperty("result", "refused");
+                json.writeStringProperty("reason", reason);
             }
             case WriteOutcome.Unknown(String reason) -> {
-                json.writeStringField("result", "unknown");
-                json.writeStringField("reason", reason);
+                json.writeStringProperty("result", "unknown");
+                json.writeStringProperty("reason", reason);
             }
         }
         json.writeEndObject();

@@ -5,7 +5,6 @@ import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.epmesh.daemon.RunningPeer;
 import java.io.File;
 import java.io.IOException;
@@ -25,6 +24,7 @@ import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
+import tools.jackson.jr.ob.JSON;
 
 /// The dashboard in a headless Chromium, which Selenium drives. The page replaces its elements
 /// whenever the mesh changes, so one script both finds and uses them.
@@ -74,7 +74,7 @@ final class Browser implements AutoCloseable {
 
     /// The text as a JavaScript literal.
     static String quote(String text) {
-        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+        return JSON.std.asString(text);
     }
 
     /// Errors of scripts, and what the browser has refused or logged, since the last call.
