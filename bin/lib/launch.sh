@@ -151,10 +151,13 @@ launch_raise_share() {
 # "config check" rehearses a start beside the running peer. So it leaves out the options that would
 # rotate that peer's logs, overwrite its recordings, or need its ports.
 launch_omit_options_with_effects() {
-    launch_options=
+    launch_options='' launch_omitted=''
     for launch_option in ${EPMESH_JAVA_OPTIONS:-}; do
         case $launch_option in
-        -Xlog* | -agent* | -javaagent* | -Xrun* | -XX:StartFlightRecording* | -Dcom.sun.management*) ;;
+        -Xlog* | -agent* | -javaagent* | -Xrun* | -XX:StartFlightRecording* | -Dcom.sun.management*)
+            # The values are left out, because they may hold passwords.
+            launch_omitted="$launch_omitted ${launch_option%%[:=]*}"
+            ;;
         *) launch_options="$launch_options $launch_option" ;;
         esac
     done
@@ -202,7 +205,7 @@ launch_program() {
         launch_archive=$launch_archives/peer.jsa
         set -- "@$launch_lib/peer.options" "$@"
         ;;
-    rehearse-start) set -- "@$launch_lib/peer.options" "$@" ;;
+    rehearse-start) set -- "@$launch_lib/peer.options" "-Depmesh.omitted=$launch_omitted" "$@" ;;
     run)
         launch_archive=$launch_archives/peer.jsa
         set -- "@$launch_lib/peer.options" -Xrs "-Depmesh.run=$launch_dir" "$@"

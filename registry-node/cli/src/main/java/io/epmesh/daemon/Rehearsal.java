@@ -131,7 +131,18 @@ public final class Rehearsal {
                             _ -> add(Kind.WARNING, GOSSIP_PLUGINS, "the default stack ignores it"));
         }
         found.addAll(ListenCheck.obstacles(next, ofStack, request));
-        found.addAll(SocketOverride.of(next, request.unitSockets()));
+        for (Obstacle it : SocketOverride.of(next, request.unitSockets())) {
+            // A file that is not installed may be meant for a second peer, which has its own port.
+            Kind kind = request.draft().isPresent() ? Kind.WARNING : Kind.ERROR;
+            found.add(new Obstacle(kind, it.subject(), it.text()));
+        }
+        String omitted = System.getProperty("epmesh.omitted", "").strip();
+        if (!omitted.isEmpty()) {
+            String text =
+                    "not checked: %s, because the running peer may use the same files or ports"
+                            .formatted(omitted);
+            found.add(new Obstacle(Kind.WARNING, "EPMESH_JAVA_OPTIONS", text));
+        }
         return found;
     }
 

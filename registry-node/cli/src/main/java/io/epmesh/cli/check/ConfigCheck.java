@@ -119,7 +119,9 @@ public final class ConfigCheck {
                         overrides,
                         running.map(ReplacedPeer::ports).orElse(List.of()),
                         running.filter(ReplacedPeer::isService).isPresent(),
-                        isService ? socketsOrNone() : List.of());
+                        isService && next.filter(ConfigCheck::hasOwnEpmdVariable).isEmpty()
+                                ? socketsOrNone()
+                                : List.of());
         // The data directory may not exist yet. The peer's user then owns the previous one.
         List<Path> directories =
                 Stream.of(
@@ -129,6 +131,14 @@ public final class ConfigCheck {
                         .flatMap(Optional::stream)
                         .toList();
         return asOwner(directories, config, request);
+    }
+
+    /// Whether this shell chooses the EPMD port or address. The service has another environment.
+    private static boolean hasOwnEpmdVariable(Configuration next) {
+        return next.settings().stream()
+                .anyMatch(it ->
+                        it.key().matches("epmd-(port|address)")
+                                && it.origin().startsWith("environment"));
     }
 
     /// Any user can ask systemd for the sockets, but only if D-Bus runs. The check has already said
