@@ -28,6 +28,12 @@
     <module>registry-node/api</module>
     <module>registry-node/core</module>
     <module>registry-node/addons</module>
+    <module>registry-node/addons/relay</module>
+    <module>registry-node/addons/dns</module>
+    <module>registry-node/addons/http</module>
+    <module>registry-node/addons/tls</module>
+    <module>registry-node/daemon</module>
+    <module>registry-node/doctor</module>
     <module>registry-node/cli</module>
     <module>benchmarks</module>
     <module>chaos-tests/simulator</module>
@@ -170,14 +176,51 @@
       </dependency>
       <dependency>
         <groupId>io.epmesh</groupId>
-        <artifactId>epmesh-addons</artifactId>
+        <artifactId>epmesh-relay</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.epmesh</groupId>
-        <artifactId>epmesh-addons</artifactId>
+        <artifactId>epmesh-relay</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-dns</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-tls</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-tls</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-daemon</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-daemon</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-doctor</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jgroups</groupId>

@@ -9,7 +9,9 @@
 
 build_run=$root/registry-node/cli/target/run
 build_modules="base gossip/replication gossip/network epmd-frontend registry-node/names
-    registry-node/api registry-node/core registry-node/addons registry-node/cli"
+    registry-node/api registry-node/core registry-node/addons registry-node/addons/relay
+    registry-node/addons/dns registry-node/addons/http registry-node/addons/tls registry-node/daemon
+    registry-node/doctor registry-node/cli"
 
 # How many older builds to keep for peers that still run from them.
 build_kept=4
@@ -19,8 +21,9 @@ build_is_current() {
     [ -f "$build_run/current/stamp" ] || return 1
     set -- "$root/pom.xml"
     for build_each in $build_modules; do
-        [ ! -f "$root/$build_each/pom.xml" ] ||
-            set -- "$@" "$root/$build_each/pom.xml" "$root/$build_each/src/main"
+        for build_path in "$root/$build_each/pom.xml" "$root/$build_each/src/main"; do
+            [ ! -e "$build_path" ] || set -- "$@" "$build_path"
+        done
     done
     [ -z "$(find "$@" -newer "$build_run/current/stamp" -print | head -n 1)" ]
 }

@@ -10,7 +10,8 @@ simulator_app=$root/chaos-tests/simulator/target/app
 simulator_build_if_needed() {
     local module sources=("$root/pom.xml")
     for module in ${build_modules:?} chaos-tests/simulator; do
-        sources+=("$root/$module/pom.xml" "$root/$module/src/main")
+        sources+=("$root/$module/pom.xml")
+        [[ ! -d $root/$module/src/main ]] || sources+=("$root/$module/src/main")
     done
     if [[ -f $simulator_app/stamp && -z $(find "${sources[@]}" -newer "$simulator_app/stamp") ]]; then
         return

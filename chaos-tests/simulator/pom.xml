@@ -24,7 +24,7 @@
     </dependency>
     <dependency>
       <groupId>io.epmesh</groupId>
-      <artifactId>epmesh-addons</artifactId>
+      <artifactId>epmesh-relay</artifactId>
     </dependency>
     <dependency>
       <groupId>org.pcollections</groupId>

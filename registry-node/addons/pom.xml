@@ -12,29 +12,14 @@
   </parent>
 
   <artifactId>epmesh-addons</artifactId>
+  <packaging>pom</packaging>
   <name>epmesh addons</name>
-  <description>What the registry works without: relay, DNS, HTTP and TLS for nodes.</description>
-
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
+  <description>What the modules of the add-ons share. The registry works without them.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.epmesh</groupId>
       <artifactId>epmesh-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-dns</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>
@@ -79,29 +64,24 @@
   </dependencies>
 
   <build>
-    <resources>
-      <!-- The dashboard. -->
-      <resource>
-        <directory>src/main/web</directory>
-        <targetPath>io/epmesh/addon/http/web</targetPath>
-      </resource>
-    </resources>
-    <plugins>
-      <!-- Other modules use the fakes and fixtures of this module's tests. -->
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-            <configuration>
-              <!-- Maven resolves this jar even if it skips the tests. -->
-              <skip>false</skip>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
+    <pluginManagement>
+      <plugins>
+        <!-- Other modules use the fakes and fixtures of an add-on's tests. -->
+        <plugin>
+          <artifactId>maven-jar-plugin</artifactId>
+          <executions>
+            <execution>
+              <goals>
+                <goal>test-jar</goal>
+              </goals>
+              <configuration>
+                <!-- Maven resolves this jar even if it skips the tests. -->
+                <skip>false</skip>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+      </plugins>
+    </pluginManagement>
   </build>
 </project>

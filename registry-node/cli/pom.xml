@@ -13,7 +13,7 @@
 
   <artifactId>epmesh-cli</artifactId>
   <name>epmesh cli</name>
-  <description>The commands, and the daemon that starts the core and the add-ons. Its jar is the one that users run.</description>
+  <description>The commands. Its jar is the one that users run.</description>
 
   <properties>
     <test.forks>2</test.forks>
@@ -22,7 +22,11 @@
   <dependencies>
     <dependency>
       <groupId>io.epmesh</groupId>
-      <artifactId>epmesh-addons</artifactId>
+      <artifactId>epmesh-daemon</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-doctor</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>
@@ -36,7 +40,19 @@
     </dependency>
     <dependency>
       <groupId>io.epmesh</groupId>
-      <artifactId>epmesh-addons</artifactId>
+      <artifactId>epmesh-daemon</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-relay</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-tls</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -93,11 +109,6 @@
     <dependency>
       <groupId>io.gsonfire</groupId>
       <artifactId>gson-fire</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

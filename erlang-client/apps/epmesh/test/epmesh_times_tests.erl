@@ -41,7 +41,7 @@ default(Name) -> element(2, epmesh_times:default(Name)).
 
 %% Reads a constant such as Duration.ofMillis(3_500) from the relay's Java source.
 of_relay(Name) ->
-    File = "registry-node/addons/src/main/java/io/epmesh/addon/relay/proxy/Connector.java",
+    File = "registry-node/addons/relay/src/main/java/io/epmesh/addon/relay/proxy/Connector.java",
     {ok, Source} = file:read_file(filename:join(epmesh_tree:root(), File)),
     Pattern = [" ", Name, " = Duration\\.of(Millis|Seconds)\\(([0-9_]+)\\)"],
     {match, [Unit, Digits]} = re:run(Source, Pattern, [{capture, all_but_first, list}]),

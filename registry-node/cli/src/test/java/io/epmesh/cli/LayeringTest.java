@@ -12,7 +12,7 @@ class LayeringTest {
     private static final JavaClasses CLASSES =
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackages("io.epmesh.cli");
+                    .importPackages("io.epmesh.cli", "io.epmesh.doctor");
 
     @Test
     void packages_haveNoCycles() {
@@ -20,10 +20,28 @@ class LayeringTest {
     }
 
     @Test
+    void commands_useOnlyTheApi_unlessTheyRunAPeer() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.epmesh.cli..", "io.epmesh.doctor..")
+                .and()
+                .haveNameNotMatching(".*\\.(Epmesh|StartCommand|RunCommand)(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "io.epmesh.core..",
+                        "io.epmesh.daemon",
+                        "io.epmesh.addon.http..",
+                        "io.epmesh.addon.relay",
+                        "io.epmesh.addon.relay.proxy")
+                .check(CLASSES);
+    }
+
+    @Test
     void commands_knowNoNetty() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("..cli.doctor..")
+                .resideOutsideOfPackage("io.epmesh.doctor..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..", "org.jgroups..")

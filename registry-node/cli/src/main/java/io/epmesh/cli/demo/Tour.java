@@ -1,9 +1,9 @@
 package io.epmesh.cli.demo;
 
 import io.epmesh.api.report.Readiness;
+import io.epmesh.api.report.Words;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
-import io.epmesh.cli.terminal.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

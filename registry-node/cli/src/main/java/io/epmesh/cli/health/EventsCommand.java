@@ -7,7 +7,7 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
 import io.epmesh.cli.terminal.Terminal;
-import io.epmesh.cli.terminal.Words;
+import io.epmesh.cli.terminal.Terms;
 import io.epmesh.names.events.Event;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,7 +56,7 @@ public final class EventsCommand implements Command {
             for (Event event : events) {
                 peer.line(event.at() + " " + event, out -> EventJson.write(out, event));
                 if (peer.format == Format.TABLE && kindsSeen.add(event.kind())) {
-                    Words.explain(Stream.of(event.kind()), peer.terminal());
+                    Terms.explain(Stream.of(event.kind()), peer.terminal());
                 }
             }
             return !peer.terminal().out().checkError();

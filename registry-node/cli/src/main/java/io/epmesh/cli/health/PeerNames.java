@@ -3,7 +3,7 @@ package io.epmesh.cli.health;
 import io.epmesh.api.report.Status;
 import io.epmesh.api.report.Status.Lag;
 import io.epmesh.api.report.Status.PeerRef;
-import io.epmesh.cli.terminal.Words;
+import io.epmesh.api.report.Words;
 import io.epmesh.names.NaturalOrder;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.epmesh.cli.health;
 
 import io.epmesh.addon.relay.api.RelayClient;
 import io.epmesh.addon.relay.rules.RuleEntry;
+import io.epmesh.addon.relay.rules.RuleWords;
 import io.epmesh.addon.relay.rules.SortedRules;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
@@ -13,11 +14,11 @@ import io.epmesh.api.report.ConfigurationProblem;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Status;
 import io.epmesh.api.report.Status.PeerRef;
+import io.epmesh.api.report.Words;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
-import io.epmesh.cli.terminal.Words;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
@@ -109,7 +110,7 @@ record StatusSummary(
                                         + " 'epmesh fix --all' ends them"));
         for (RuleEntry rule : rules.subList(0, Math.min(rules.size(), MAX_RULES))) {
             String end = rule.remaining().map(it -> Words.time(it) + " left").orElse("until fixed");
-            lines.add(line("", Words.rule(rule) + ", " + end));
+            lines.add(line("", RuleWords.of(rule) + ", " + end));
         }
         return lines;
     }

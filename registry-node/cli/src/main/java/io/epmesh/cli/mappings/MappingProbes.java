@@ -3,7 +3,7 @@ package io.epmesh.cli.mappings;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.PortProbe;
 import io.epmesh.base.system.SystemResolver;
-import io.epmesh.cli.doctor.inspection.EpmdResolution;
+import io.epmesh.doctor.inspection.EpmdResolution;
 import io.epmesh.epmd.client.EpmdClient;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;

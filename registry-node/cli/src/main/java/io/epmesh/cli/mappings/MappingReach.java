@@ -2,9 +2,9 @@ package io.epmesh.cli.mappings;
 
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.Setting;
+import io.epmesh.api.report.Words;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.cli.doctor.inspection.EpmdResolution;
-import io.epmesh.cli.terminal.Words;
+import io.epmesh.doctor.inspection.EpmdResolution;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;

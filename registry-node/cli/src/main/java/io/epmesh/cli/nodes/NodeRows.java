@@ -2,8 +2,8 @@ package io.epmesh.cli.nodes;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
-import io.epmesh.cli.doctor.Owners;
 import io.epmesh.cli.terminal.Table;
+import io.epmesh.doctor.Owners;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;

@@ -4,7 +4,7 @@ import io.epmesh.addon.tls.ErlFlags;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.base.system.ShellLine;
-import io.epmesh.cli.doctor.NodeRoute;
+import io.epmesh.doctor.NodeRoute;
 import io.epmesh.names.FullName;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;

@@ -16,7 +16,7 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
-import io.epmesh.cli.terminal.Words;
+import io.epmesh.cli.terminal.Terms;
 import io.epmesh.names.NaturalOrder;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -138,7 +138,7 @@ public final class CablesCommand implements Command {
         } else {
             cableTable(list).print(out);
         }
-        Words.explain(rules.cells(), peer.terminal());
+        Terms.explain(rules.cells(), peer.terminal());
         list.silent().stream()
                 .sorted(NaturalOrder.TEXTS)
                 .forEach(silent -> out.println("silent: " + Table.printable(silent)));

@@ -19,12 +19,12 @@ import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.EndpointArgument;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
-import io.epmesh.cli.doctor.Doctor;
 import io.epmesh.cli.terminal.Format;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Terms;
 import io.epmesh.cli.terminal.Timing;
-import io.epmesh.cli.terminal.Words;
+import io.epmesh.doctor.Doctor;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.NodeEntry;
 import java.io.IOException;
@@ -270,7 +270,7 @@ public final class PeerOptions {
         switch (format) {
             case TABLE -> {
                 table.print(terminal.out());
-                Words.explain(table.cells(), terminal);
+                Terms.explain(table.cells(), terminal);
             }
             case JSON -> json(json);
         }

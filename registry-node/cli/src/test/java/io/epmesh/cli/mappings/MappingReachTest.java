@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.Samples;
 import io.epmesh.api.config.Setting;
-import io.epmesh.cli.doctor.inspection.EpmdResolution;
-import io.epmesh.cli.terminal.Words;
+import io.epmesh.api.report.Words;
+import io.epmesh.doctor.inspection.EpmdResolution;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;

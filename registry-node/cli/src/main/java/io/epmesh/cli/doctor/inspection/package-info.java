@@ -1,5 +1,0 @@
-/// Collects facts about the host, its network and its peer. The checks of `doctor` evaluate them.
-@NullMarked
-package io.epmesh.cli.doctor.inspection;
-
-import org.jspecify.annotations.NullMarked;

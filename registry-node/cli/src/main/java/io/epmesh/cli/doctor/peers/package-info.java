@@ -1,5 +1,0 @@
-/// The checks of whether this peer finds the others, and agrees with them.
-@NullMarked
-package io.epmesh.cli.doctor.peers;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,95 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.epmesh</groupId>
+    <artifactId>epmesh</artifactId>
+    <version>${revision}</version>
+    <relativePath>../..</relativePath>
+  </parent>
+
+  <artifactId>epmesh-doctor</artifactId>
+  <name>epmesh doctor</name>
+  <description>Finds out why a node cannot be reached, or what is wrong with a host.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-relay</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-dns</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-tls</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-daemon</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-daemon</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-relay</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-tls</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-api</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-epmd-frontend</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-names</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-base</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

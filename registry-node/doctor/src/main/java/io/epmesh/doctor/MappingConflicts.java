@@ -1,0 +1,58 @@
+package io.epmesh.doctor;
+
+import static java.util.stream.Collectors.joining;
+
+import io.epmesh.api.report.Words;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
+import io.epmesh.doctor.inspection.Inspector;
+import io.epmesh.doctor.report.CheckResults;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingEntry;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Reports names that were mapped differently on two sides of a partition. `epmesh names` shows
+/// only the winning mapping. The winner may be correct, so conflicts are notes, not failures.
+record MappingConflicts(int epmdPort, Inspector inspector, CheckResults results) {
+    private static final String STEP = "conflict";
+    private static final int MAX_LISTED = 5;
+
+    void ofMesh() {
+        List<MappingEntry> conflicts = conflicts().toList();
+        conflicts.stream().limit(MAX_LISTED).forEach(this::report);
+        if (conflicts.size() > MAX_LISTED) {
+            results.note(
+                    STEP,
+                    "further names with several mappings: " + (conflicts.size() - MAX_LISTED),
+                    "'epmesh mappings' shows them");
+        }
+    }
+
+    void ofNode(FullName node) {
+        conflicts().filter(it -> it.node().equals(node)).forEach(this::report);
+    }
+
+    private Stream<MappingEntry> conflicts() {
+        return inspector.mappings(epmdPort).stream().filter(it -> !it.conflicts().isEmpty());
+    }
+
+    private void report(MappingEntry mapping) {
+        String winner = place(mapping.address(), mapping.port(), mapping.writer());
+        String losers =
+                mapping.conflicts().stream()
+                        .map(it -> place(it.address(), it.port(), it.writer()))
+                        .collect(joining(", "));
+        results.note(
+                STEP,
+                "%s has %d mappings: %s (wins), %s"
+                        .formatted(mapping.node(), 1 + mapping.conflicts().size(), winner, losers),
+                "replace them with the right one: " + Words.addNode(mapping.node()));
+    }
+
+    private static String place(String address, int port, Optional<String> writer) {
+        return HostPort.text(Addresses.compress(address), port)
+                + writer.map(it -> " by " + it).orElse("");
+    }
+}

@@ -1,0 +1,131 @@
+package io.epmesh.doctor.inspection;
+
+import io.epmesh.addon.relay.api.CableEntry;
+import io.epmesh.addon.relay.rules.RuleEntry;
+import io.epmesh.api.config.NodePorts;
+import io.epmesh.api.report.Readiness;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.handshake.Cookie;
+import io.epmesh.epmd.handshake.CookieResult;
+import io.epmesh.epmd.handshake.HandshakeResult;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// The checks' access to the network and the system, which tests replace. Each call takes a few
+/// seconds at most. Failure reasons are the system's messages, without the address. Requests to the
+/// peer throw [QueryException] if they get no answer.
+public interface Inspector extends EpmdResolution.Probes {
+    /// Identifies the program at a port of this host.
+    PortOccupant atPort(int port);
+
+    /// Asks the peer at a port of this host for a node.
+    Optional<NodeEntry> lookup(int port, String node);
+
+    /// Asks the peer where a node with the Erlang client would connect to reach a node.
+    Optional<InetSocketAddress> route(int port, String node);
+
+    /// Whether requests go to a peer in a container or on another host, instead of a local port.
+    boolean hasRemotePeer();
+
+    /// Whether requests go to the forwarded port of `EPMESH_VIA`.
+    boolean isForwarded();
+
+    /// Asks the peer at a port of this host whether it has joined.
+    Readiness readiness(int port);
+
+    /// Asks a peer's name server for a host; empty if it does not know it.
+    List<InetAddress> resolveAt(InetSocketAddress server, String host);
+
+    /// Asks the peer at a port of this host for the cuts in force.
+    List<RuleEntry> rules(int port);
+
+    /// Asks the peer at a port of this host for all mappings.
+    List<MappingEntry> mappings(int port);
+
+    /// Whether an address belongs to this host.
+    boolean isOwn(InetAddress address);
+
+    /// Connects. Returns the system's message if that fails.
+    Optional<String> connect(InetSocketAddress address);
+
+    /// Like [#connect], but with an [io.epmesh.base.system.PortProbe], which a node does not
+    /// notice.
+    Optional<String> probePort(InetSocketAddress address);
+
+    /// The program that listens on `port`, unless it also listens on `epmdPort`. Empty if there is
+    /// none, or if the system does not show it.
+    Optional<String> otherListener(int port, int epmdPort);
+
+    /// The addresses that listen at a port of this host; none if the system does not say.
+    List<InetAddress> bound(int port);
+
+    /// Asks the peer at a port of this host for the cables of all relays.
+    List<CableEntry> cables(int port);
+
+    /// Attempts a TLS handshake with a peer's gossip port, with the mesh key if one is given.
+    KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile);
+
+    /// Asks the peer at a port of this host for its names.
+    List<NodeEntry> nodes(int port, Scope scope);
+
+    /// Detects whether a node uses TLS. The probe needs no certificate, and leaves no line in the
+    /// node's log.
+    Transport transport(InetSocketAddress node);
+
+    /// Whether the node at a port of this host is known to run a release without `ssl`.
+    boolean lacksSsl(int port);
+
+    /// Asks an epmd for its names.
+    EpmdResult.OfNames names(InetSocketAddress epmd);
+
+    /// Starts a distribution handshake to learn a node's name.
+    HandshakeResult identify(InetSocketAddress node);
+
+    /// Completes a distribution handshake with a node that [#identify] has found there.
+    CookieResult checkCookie(InetSocketAddress at, HandshakeResult.Identified node, Cookie cookie);
+
+    /// Whether this command has the variables of `epmesh env --client`.
+    boolean shellHasClient();
+
+    /// Whether [#identify] has a certificate for nodes with TLS.
+    boolean hasNodeCertificate();
+
+    /// The names that this host's nodes were given with `-name`, as far as this user can see them.
+    List<String> longNames();
+
+    /// The port ranges of this host's nodes, as far as this user can see them.
+    List<NodePorts> nodePorts();
+
+    /// The EPMD port of a running peer that uses this data directory or this gossip port.
+    Optional<Integer> portOfPeer(Path dataDir, int gossipPort);
+
+    /// The Erlang nodes of this host that are in another network namespace.
+    List<Namespaces.Node> nodesElsewhere();
+
+    /// Whether the peer at a port of this host knows a node by that name, full or short, on any
+    /// host.
+    boolean isKnown(int port, String name);
+
+    /// The outcome of [#transport].
+    enum Transport {
+        TLS,
+        CLEAR_TEXT,
+        UNKNOWN
+    }
+
+    /// The outcome of [#checkKey].
+    enum KeyResult {
+        SAME,
+        OTHER,
+        /// The peer accepted the connection, then closed it or timed out: it has no key, or is too
+        /// slow.
+        SILENT,
+        UNREACHABLE
+    }
+}

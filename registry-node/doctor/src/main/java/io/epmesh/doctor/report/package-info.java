@@ -1,0 +1,5 @@
+/// What the checks have found.
+@NullMarked
+package io.epmesh.doctor.report;
+
+import org.jspecify.annotations.NullMarked;
