@@ -100,7 +100,8 @@ pause(Reason, #state{pause_ms = 0, module = Module} = State) ->
 pause(_Reason, #state{pause_ms = Ms} = State) ->
     start_after(min(2 * Ms, ms(last_restart)), State).
 
-advice({undef, _}) -> " A module does not load: compile epmesh with this node's release of OTP.";
+advice({undef, _}) -> advice(undef);
+advice(undef) -> " A module does not load: compile epmesh with this node's release of OTP.";
 advice(_) -> "".
 
 start_after(Ms, State) ->

@@ -1,4 +1,4 @@
-%% Turns a peer's answer into the caller's result. Shared by epmesh_session and epmesh_exchange.
+%% Turns a peer's answer into the caller's result. Shared by epmesh_requests and epmesh_exchange.
 -module(epmesh_answer).
 
 -export([warn/1, result/2]).

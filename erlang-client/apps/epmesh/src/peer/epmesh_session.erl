@@ -1,18 +1,18 @@
-%% The session with the peer (the epmesh daemon). This server maintains one connection (the link),
-%% sends requests, and passes name updates to epmesh_watch. While the peer restarts, hangs or is
-%% down, the server keeps reconnecting, and the cached names stay. If EPMESH_PEER lists several
-%% peers, each attempt tries them in turn, and fails only if none of them welcomes the node.
+%% The session with the peer (the epmesh daemon). This state machine maintains one connection, the
+%% link. epmesh_peer_choice says which peer it dials, and epmesh_requests what it sends.
 %%
-%% The socket is in active mode, so reads never block. Code that runs in net_kernel never calls this
-%% server.
+%%     down --> connecting --> greeting --> up
+%%
+%% A failure leads back to `connecting` while the attempt has other peers to try, and otherwise to
+%% `down`. The cached names stay in all states. Code in net_kernel never calls this server.
 -module(epmesh_session).
 
--behaviour(gen_server).
+-behaviour(gen_statem).
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
 -export([subscribe/1, unsubscribe/1, has_joined/0, check_soon/0, is_responsive/0]).
 -export([use_own/1, move_to/1]).
--export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
+-export([callback_mode/0, init/1, handle_event/4, terminate/3]).
 
 -export_type([link/0, failure/0]).
 
@@ -23,8 +23,6 @@
 %% name, a session is tried anyway. So if a peer replaces the epmd before any probe has found the
 %% name, and the node registers only once, the client takes up to five minutes to notice.
 -define(MAX_EPMD_PROBES, 30).
-%% The maximum number of requests that may wait for answers.
--define(MAX_REQUESTS, 1000).
 
 -type link() :: up | connecting | {down, Reason :: term()}.
 
@@ -38,50 +36,36 @@
     | {bad_peer, string()}
     | {Code :: atom() | integer(), Text :: binary()}.
 
--record(state, {
-    link = {down, starting} ::
-        {down, term()}
-        | {connecting, reference()}
-        | {greeting, gen_tcp:socket()}
-        | {up, gen_tcp:socket()},
-    %% The item of EPMESH_PEER that was dialled last; `any` before that, or if it is malformed.
-    peer = any :: epmesh_connector:peer() | any,
-    %% How many more peers the current attempt may try.
-    untried = 0 :: non_neg_integer(),
+%% Each state but `connecting` has a timeout: for the next attempt, the welcome or the next ping.
+-type state() ::
+    {down, Reason :: term()}
+    | {connecting, Connector :: reference()}
+    | {greeting | up, gen_tcp:socket()}.
+
+-record(data, {
+    choice = epmesh_peer_choice:none() :: epmesh_peer_choice:choice(),
+    requests :: epmesh_requests:requests(),
     welcome = #{} :: map(),
     %% Why the link was last down; undefined once it is up.
     outage :: term(),
+    %% When the state timeout ends, in monotonic milliseconds.
+    deadline :: integer() | undefined,
+    retry_ms = ms(first_retry) :: pos_integer(),
+    %% The bytes of an incomplete frame, and whether any have arrived since the last ping.
+    received = <<>> :: binary(),
+    heard = false :: boolean(),
     %% The socket of an attempt that got no welcome in time. It stays open until the next attempt,
     %% because data or a close on it shows that the peer has stopped hanging.
     unanswered :: gen_tcp:socket() | undefined,
-    received = <<>> :: binary(),
-    %% Depending on the link's state, the timer for the next attempt, the welcome or the next ping.
-    timer :: reference() | undefined,
-    heard = false :: boolean(),
-    retry_ms = ms(first_retry) :: pos_integer(),
-    next = 1 :: pos_integer(),
-    %% The pending requests. Each has a timer that sends {timeout, _, {request, Number}}. While the
-    %% link is not up, none of them has been sent.
-    requests = #{} :: #{pos_integer() => request()},
-    watch :: epmesh_watch:watch(),
-    forget :: reference() | undefined,
     %% The monitor of the running epmesh_epmd_query probe, and the number of probes since the last
     %% attempt to open a session.
     probe :: reference() | undefined,
     probes = 0 :: non_neg_integer()
 }).
 
--type request() :: #{
-    %% none: nobody waits for the answer.
-    from := gen_server:from() | none,
-    request := epmesh_codec:request(),
-    timer := reference(),
-    parts := [term()]
-}.
-
 -spec start_link() -> {ok, pid()} | {error, term()}.
 start_link() ->
-    gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
+    gen_statem:start_link({local, ?MODULE}, ?MODULE, [], []).
 
 %% Asks the peer. A failure is always an error term. If the client is not started, opens a session
 %% for this request, since tools look up names before they are nodes.
@@ -96,29 +80,29 @@ request(Request, Timeout) ->
 -spec request_async(epmesh_codec:request(), pos_integer()) -> Tag :: reference().
 request_async(Request, Timeout) ->
     Tag = make_ref(),
-    gen_server:cast(?MODULE, {request, {self(), Tag}, Request, Timeout}),
+    gen_statem:cast(?MODULE, {request, {self(), Tag}, Request, Timeout}),
     Tag.
 
 %% Tells epmesh_registration the state of the link, now and at each change.
 -spec announce() -> ok.
 announce() ->
-    gen_server:cast(?MODULE, announce).
+    gen_statem:cast(?MODULE, announce).
 
 %% Tries to connect at once.
 -spec retry() -> ok.
 retry() ->
-    gen_server:cast(?MODULE, retry).
+    gen_statem:cast(?MODULE, retry).
 
 %% Shortens the ping and retry timers. Called while a node-to-node connection waits for the peer, so
 %% that the session quickly notices that the peer is gone or back.
 -spec check_soon() -> ok.
 check_soon() ->
-    gen_server:cast(?MODULE, check_soon).
+    gen_statem:cast(?MODULE, check_soon).
 
 %% Closes the session and opens a new one. Pending requests fail, and the node registers again.
 -spec reconnect() -> ok.
 reconnect() ->
-    gen_server:cast(?MODULE, reconnect).
+    gen_statem:cast(?MODULE, reconnect).
 
 %% Restricts the session to these listed peers, which are on this host. Does nothing for [].
 -spec use_own([epmesh_connector:peer()]) -> ok.
@@ -166,351 +150,328 @@ unsubscribe(Ref) ->
 call(Call) ->
     epmesh_restarter:call(?MODULE, Call, {error, no_peer}).
 
+-spec callback_mode() -> handle_event_function.
+callback_mode() ->
+    handle_event_function.
+
+-spec init([]) -> gen_statem:init_result(state()).
 init([]) ->
     ok = epmesh_connector:check_setting(),
-    {ok, #state{watch = epmesh_watch:new()}, {continue, connect}}.
+    Data = #data{requests = epmesh_requests:new()},
+    {ok, {down, starting}, Data, {next_event, internal, start}}.
 
-%% A listed peer of this host has priority, so names are resolved before any peer is dialled.
-handle_continue(connect, State) ->
-    case epmesh_connector:unresolved() of
-        [] ->
-            {noreply, connect(State)};
-        Peers ->
-            Resolve = fun() -> exit({own, epmesh_exchange:running_on_this_host(Peers)}) end,
-            {_Pid, Mon} = spawn_monitor(Resolve),
-            {noreply, announce(State#state{link = {connecting, Mon}})}
+%% gen_statem does not give terminate/3 the stack of a crash, which epmesh_restarter logs.
+-spec handle_event(gen_statem:event_type(), term(), state(), #data{}) ->
+    gen_statem:event_handler_result(state()).
+handle_event(Type, Event, State, Data) ->
+    try
+        handle(Type, Event, State, Data)
+    catch
+        error:Reason:Stack -> exit({Reason, Stack})
     end.
 
-handle_call({request, Request, Timeout}, From, State) ->
-    {noreply, ask(From, Request, Timeout, State)};
-handle_call({use_own, Peers}, _From, State) ->
-    ok = remember_own(Peers),
-    {reply, ok, follow_list(State)};
-handle_call({move_to, Peer}, _From, State) ->
-    {ok, Peers} = epmesh_connector:peers(),
-    Before = lists:takewhile(fun(Listed) -> Listed =/= Peer end, Peers),
-    lists:foreach(fun(_) -> ok = epmesh_shared_state:skip_peer() end, Before),
-    {reply, ok, follow_list(State)};
-handle_call({subscribe, Pid}, _From, State) ->
-    {reply, {ok, epmesh_watch:subscribe(Pid)}, State};
-handle_call({unsubscribe, Ref}, _From, State) ->
-    {reply, epmesh_watch:unsubscribe(Ref), State};
-handle_call(info, _From, #state{welcome = Welcome, watch = Watch} = State) ->
-    Info = #{
-        link => link_of(State),
-        outage => State#state.outage,
-        names => epmesh_names:size(),
-        watch => epmesh_watch:kind(Watch)
-    },
-    {reply, maps:merge(Welcome, Info), State}.
-
-handle_cast({request, From, Request, Timeout}, State) ->
-    {noreply, ask(From, Request, Timeout, State)};
-handle_cast(announce, State) ->
-    {noreply, announce(State)};
-handle_cast(retry, #state{link = {down, _}} = State) ->
-    {noreply, connect(State#state{retry_ms = ms(first_retry)})};
-handle_cast(check_soon, #state{link = {down, _}} = State) ->
-    {noreply, shorten_timer(ms(urgent_retry), connect, State)};
-handle_cast(check_soon, #state{link = {up, _}, heard = true} = State) ->
-    {noreply, shorten_timer(ms(urgent_retry), ping, State)};
-handle_cast(check_soon, #state{link = {up, _}} = State) ->
-    {noreply, shorten_timer(ms(urgent_ping), ping, State)};
-handle_cast(reconnect, #state{link = {up, _}} = State) ->
-    {noreply, fail(closed, State)};
-handle_cast(Cast, State) when Cast =:= retry; Cast =:= check_soon; Cast =:= reconnect ->
-    {noreply, State}.
-
-handle_info({tcp, Socket, Data}, #state{link = {_, Socket}, received = Before} = State) ->
-    {noreply, frames(State#state{received = <<Before/binary, Data/binary>>, heard = true})};
-handle_info({tcp_closed, Socket}, #state{link = {greeting, Socket}, received = <<>>} = State) ->
-    %% A close before the welcome normally means a C epmd, which is retried only slowly. But there
-    %% are four exceptions, which keep the fast retries: a hanging peer may have been killed; a
-    %% forwarded port closes like this while the peer behind it restarts; so may a stopping peer,
-    %% which open streams (resumable connections) need back quickly; and another peer may return.
-    HasHung = lists:member(State#state.outage, [hangs, {lost, hangs}]),
-    IsAwaited = epmesh_situation:peer() =:= forwarded orelse epmesh_streams_api:exist(),
-    case HasHung orelse IsAwaited orelse other_peers() > 0 of
-        true -> {noreply, fail(closed, State)};
-        false -> {noreply, fail(plain_epmd, State)}
-    end;
-handle_info({tcp_closed, Socket}, #state{link = {_, Socket}} = State) ->
-    {noreply, fail(closed, State)};
-handle_info({tcp, Socket, _LateWelcome}, #state{unanswered = Socket} = State) ->
-    {noreply, connect(State#state{outage = closed})};
-handle_info({tcp_closed, Socket}, #state{unanswered = Socket} = State) ->
-    {noreply, connect(State#state{outage = closed})};
-handle_info({tcp_error, Socket, Reason}, #state{link = {_, Socket}} = State) ->
-    {noreply, fail(Reason, State)};
-handle_info({'DOWN', Mon, process, _, Result}, #state{link = {connecting, Mon}} = State) ->
-    case Result of
-        {own, Peers} ->
-            ok = remember_own(Peers),
-            {noreply, connect(State)};
-        {connected, Socket} -> {noreply, greet(Socket, State)};
-        {unreachable, Reason} -> {noreply, fail({unreachable, Reason}, State)};
-        Crash -> {noreply, fail({unreachable, Crash}, State)}
-    end;
-handle_info({'DOWN', Mon, process, _, Result}, #state{probe = Mon} = State) ->
-    {noreply, plain(Result, State#state{probe = undefined})};
-handle_info({'DOWN', _, process, _, {connected, Abandoned}}, State) when is_port(Abandoned) ->
-    ok = gen_tcp:close(Abandoned),
-    {noreply, State};
-handle_info({timeout, Timer, Event}, #state{timer = Timer} = State) ->
-    {noreply, timer(Event, State#state{timer = undefined})};
-handle_info({timeout, Timer, forget}, #state{forget = Timer, watch = Watch} = State) ->
-    {noreply, State#state{forget = undefined, watch = epmesh_watch:forget(Watch)}};
-handle_info({timeout, _, {request, Number}}, #state{requests = Requests} = State) ->
-    case maps:take(Number, Requests) of
-        {Request, Others} ->
-            reply(Request, {error, timeout}),
-            {noreply, State#state{requests = Others}};
-        error ->
-            {noreply, State}
-    end;
-handle_info({timeout, _, {sweep, _} = Sweep}, #state{watch = Watch} = State) ->
-    {noreply, State#state{watch = epmesh_watch:sweep(Sweep, Watch)}};
-handle_info({'DOWN', _, process, _, _} = Down, State) ->
-    epmesh_watch:subscriber_down(Down),
-    {noreply, State};
-handle_info(_, State) ->
-    %% Ignore stale messages from an earlier socket or timer.
-    {noreply, State}.
-
-terminate(Reason, _State) ->
+-spec terminate(term(), state(), #data{}) -> true.
+terminate(Reason, _State, _Data) ->
     epmesh_restarter:exit_quietly(Reason).
 
-%% Connecting and disconnecting.
+%% The events that mean the same in every state.
 
-connect(#state{unanswered = Socket} = State) when Socket =/= undefined ->
+handle({call, From}, {request, Request, Timeout}, State, Data) ->
+    ask(From, Request, Timeout, State, Data);
+handle(cast, {request, From, Request, Timeout}, State, Data) ->
+    ask(From, Request, Timeout, State, Data);
+handle({call, From}, {use_own, Peers}, State, Data) ->
+    ok = epmesh_peer_choice:use_own(Peers),
+    follow_choice(From, State, Data);
+handle({call, From}, {move_to, Peer}, State, Data) ->
+    ok = epmesh_peer_choice:move_to(Peer),
+    follow_choice(From, State, Data);
+handle({call, From}, {subscribe, Pid}, _State, _Data) ->
+    {keep_state_and_data, {reply, From, {ok, epmesh_watch:subscribe(Pid)}}};
+handle({call, From}, {unsubscribe, Ref}, _State, _Data) ->
+    {keep_state_and_data, {reply, From, epmesh_watch:unsubscribe(Ref)}};
+handle({call, From}, info, State, #data{welcome = Welcome} = Data) ->
+    Info = Welcome#{
+        link => link_of(State),
+        outage => Data#data.outage,
+        names => epmesh_names:size(),
+        watch => epmesh_requests:watch_kind(Data#data.requests)
+    },
+    {keep_state_and_data, {reply, From, Info}};
+handle(cast, announce, State, Data) ->
+    ok = announce(State, Data),
+    keep_state_and_data;
+handle(info, {timeout, Timer, Event}, _State, #data{requests = Requests} = Data) ->
+    {keep_state, Data#data{requests = epmesh_requests:timeout(Timer, Event, Requests)}};
+handle(Type, Event, {down, _} = State, Data) ->
+    down(Type, Event, State, Data);
+handle(Type, Event, {connecting, _} = State, Data) ->
+    connecting(Type, Event, State, Data);
+handle(Type, Event, {greeting, _} = State, Data) ->
+    greeting(Type, Event, State, Data);
+handle(Type, Event, {up, _} = State, Data) ->
+    up(Type, Event, State, Data).
+
+%% The states.
+
+%% A listed peer of this host has priority, so names are resolved before any peer is dialled.
+down(internal, start, _State, Data) ->
+    case epmesh_connector:unresolved() of
+        [] ->
+            connect(Data);
+        Peers ->
+            Resolve = fun() -> exit({own, epmesh_exchange:running_on_this_host(Peers)}) end,
+            {_Pid, Monitor} = spawn_monitor(Resolve),
+            ok = announce({connecting, Monitor}, Data),
+            {next_state, {connecting, Monitor}, Data}
+    end;
+down(state_timeout, connect, _State, Data) ->
+    connect(Data);
+down(cast, retry, _State, Data) ->
+    connect(Data#data{retry_ms = ms(first_retry)});
+down(cast, check_soon, State, Data) ->
+    wait_at_most(ms(urgent_retry), connect, State, Data);
+down(info, {tcp, Socket, _LateWelcome}, _State, #data{unanswered = Socket} = Data) ->
+    connect(Data#data{outage = closed});
+down(info, {tcp_closed, Socket}, _State, #data{unanswered = Socket} = Data) ->
+    connect(Data#data{outage = closed});
+down(state_timeout, probe_epmd, _State, Data) ->
+    {_Pid, Monitor} = epmesh_epmd_query:start(epmesh_self:name()),
+    {keep_state, Data#data{probe = Monitor}};
+down(info, {'DOWN', Monitor, process, _, Result}, State, #data{probe = Monitor} = Data) ->
+    probed(Result, State, Data#data{probe = undefined});
+down(Type, Event, _State, _Data) ->
+    other(Type, Event).
+
+connecting(info, {'DOWN', Monitor, process, _, Result}, {_, Monitor} = State, Data) ->
+    case Result of
+        {own, Peers} ->
+            ok = epmesh_peer_choice:use_own(Peers),
+            connect(Data);
+        {connected, Socket} -> greet(Socket, Data);
+        {unreachable, Reason} -> fail({unreachable, Reason}, State, Data);
+        Crash -> fail({unreachable, Crash}, State, Data)
+    end;
+connecting(Type, Event, _State, _Data) ->
+    other(Type, Event).
+
+greeting(internal, {message, {welcome, Welcome}}, {_, Socket}, Data) ->
+    welcome(Welcome, Socket, Data);
+greeting(internal, {message, Other}, State, Data) ->
+    fail({malformed, {expected, welcome, Other}}, State, Data);
+greeting(state_timeout, no_welcome, {_, Socket} = State, Data) ->
+    fail(hangs, State, Data#data{unanswered = Socket});
+greeting(info, {tcp_closed, Socket}, {_, Socket} = State, #data{received = <<>>} = Data) ->
+    fail(cause_of_silent_close(Data), State, Data);
+greeting(Type, Event, State, Data) ->
+    socket_event(Type, Event, State, Data).
+
+up(internal, {message, Message}, State, #data{welcome = #{peer := Peer}} = Data) ->
+    send(epmesh_requests:received(Message, Peer, Data#data.requests), State, Data);
+up(state_timeout, ping, State, #data{heard = false} = Data) ->
+    fail(hangs, State, Data);
+up(state_timeout, ping, State, Data) ->
+    ping(State, Data);
+up(cast, check_soon, State, #data{heard = true} = Data) ->
+    wait_at_most(ms(urgent_retry), ping, State, Data);
+up(cast, check_soon, State, Data) ->
+    wait_at_most(ms(urgent_ping), ping, State, Data);
+up(cast, reconnect, State, Data) ->
+    fail(closed, State, Data);
+up(Type, Event, State, Data) ->
+    socket_event(Type, Event, State, Data).
+
+%% The socket is in active mode, so reads never block. Each frame becomes an event of its own,
+%% because it may change the state.
+socket_event(info, {tcp, Socket, Bytes}, {_, Socket}, #data{received = Before} = Data) ->
+    Received = Data#data{received = <<Before/binary, Bytes/binary>>, heard = true},
+    {keep_state, Received, {next_event, internal, {read, Socket}}};
+socket_event(internal, {read, Socket}, {_, Socket} = State, Data) ->
+    case epmesh_codec:split(Data#data.received) of
+        {ok, Frame, Rest} ->
+            decoded(epmesh_codec:decode(Frame), State, Data#data{received = Rest});
+        more ->
+            _ = inet:setopts(Socket, [{active, once}]),
+            keep_state_and_data;
+        {malformed, _} = Cause ->
+            fail(Cause, State, Data)
+    end;
+socket_event(info, {tcp_closed, Socket}, {_, Socket} = State, Data) ->
+    fail(closed, State, Data);
+socket_event(info, {tcp_error, Socket, Reason}, {_, Socket} = State, Data) ->
+    fail(Reason, State, Data);
+socket_event(Type, Event, _State, _Data) ->
+    other(Type, Event).
+
+decoded({malformed, _} = Cause, State, Data) ->
+    fail(Cause, State, Data);
+decoded({error, 0, Code, Text}, State, Data) ->
+    fail({Code, Text}, State, Data);
+decoded(Message, {_, Socket}, Data) ->
+    Events = [{next_event, internal, {message, Message}}, {next_event, internal, {read, Socket}}],
+    {keep_state, Data, Events}.
+
+other(info, {'DOWN', _, process, _, {connected, Abandoned}}) when is_port(Abandoned) ->
+    ok = gen_tcp:close(Abandoned),
+    keep_state_and_data;
+other(info, {'DOWN', _, process, _, _} = Down) ->
+    ok = epmesh_watch:subscriber_down(Down),
+    keep_state_and_data;
+%% The event belongs to an earlier socket, or asks for something that this state does not need.
+other(_Type, _Event) ->
+    keep_state_and_data.
+
+%% The transitions.
+
+connect(#data{unanswered = undefined} = Data) ->
+    Attempt = Data#data{choice = epmesh_peer_choice:first(), probe = undefined, probes = 0},
+    {next_state, State, _} = Dialling = dial(Attempt),
+    ok = announce(State, Data),
+    Dialling;
+connect(#data{unanswered = Socket} = Data) ->
     ok = gen_tcp:close(Socket),
-    connect(State#state{unanswered = undefined});
-connect(State) ->
-    announce(dial(State#state{untried = other_peers(), probe = undefined, probes = 0})).
+    connect(Data#data{unanswered = undefined}).
 
-dial(State) ->
-    Peer = first_peer(),
-    {_Pid, Mon} = epmesh_connector:start(inet, Peer),
-    stop_timer(State#state{link = {connecting, Mon}, peer = Peer, received = <<>>}).
+dial(#data{choice = Choice} = Data) ->
+    {_Pid, Monitor} = epmesh_connector:start(inet, epmesh_peer_choice:peer(Choice)),
+    {next_state, {connecting, Monitor}, Data#data{received = <<>>}}.
 
-first_peer() ->
-    case epmesh_connector:peers() of
-        {ok, [First | _]} -> First;
-        {error, _} -> any
-    end.
-
-remember_own([]) -> ok;
-remember_own(Peers) -> epmesh_shared_state:set_peers_on_host(Peers).
-
-%% Leaves the dialled peer if the list now begins with another, whatever the state of the link.
-follow_list(#state{peer = Dialled, link = Link} = State) ->
-    case Dialled =:= any orelse Dialled =:= first_peer() orelse Link of
-        true ->
-            State;
-        {up, _} ->
-            connect(fail(closed, State));
-        {greeting, Socket} ->
-            ok = gen_tcp:close(Socket),
-            connect(State);
-        {connecting, _} ->
-            connect(State);
-        {down, _} ->
-            State
-    end.
-
-other_peers() ->
-    case epmesh_connector:peers() of
-        {ok, [_ | Others]} -> length(Others);
-        {error, _} -> 0
-    end.
-
-greet(Socket, State) ->
+greet(Socket, Data) ->
     _ = inet:setopts(Socket, [{active, once}]),
-    Greeting = start_timer(ms(welcome), no_welcome, State#state{
-        link = {greeting, Socket}, received = <<>>
-    }),
-    send(epmesh_codec:hello(epmesh_self:name(), <<>>, epmesh_connector:dialled(Socket)), Greeting).
+    Hello = epmesh_codec:hello(epmesh_self:name(), <<>>, epmesh_connector:dialled(Socket)),
+    case gen_tcp:send(Socket, Hello) of
+        ok -> wait(ms(welcome), no_welcome, {greeting, Socket}, Data);
+        {error, Reason} -> fail(Reason, {greeting, Socket}, Data)
+    end.
 
-timer(connect, State) ->
-    connect(State);
-timer(probe_epmd, State) ->
-    {_Pid, Mon} = epmesh_epmd_query:start(epmesh_self:name()),
-    State#state{probe = Mon};
-timer(no_welcome, #state{link = {greeting, Socket}} = State) ->
-    fail(hangs, State#state{unanswered = Socket});
-timer(ping, #state{heard = false} = State) ->
-    fail(hangs, State);
-timer(ping, State) ->
-    ping(State).
-
-ping(#state{link = {up, _}} = State) ->
-    tell(ping, start_timer(ms(ping), ping, State#state{heard = false}));
-ping(State) ->
-    %% An earlier send has already taken the link down.
-    State.
-
-%% Handles the result of probing the port at which a C epmd was found.
-plain(epmd, State) ->
-    %% Set the counter to its limit, so that the first probe that misses the name tries a session. A
-    %% miss then means a new server, with which OTP before 23.3 does not register again.
-    start_timer(ms(plain_retry), probe_epmd, State#state{probes = ?MAX_EPMD_PROBES});
-plain(unknown, #state{probes = Asked} = State) when Asked < ?MAX_EPMD_PROBES ->
-    start_timer(ms(plain_retry), probe_epmd, State#state{probes = Asked + 1});
-plain(_, State) ->
-    connect(State).
-
-welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
-    _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
+welcome(Welcome, Socket, Data) ->
     Features = maps:with([peer, ask_for_routes, through_peer], Welcome),
-    StreamAddress = epmesh_streams_api:address(Welcome, Socket),
     ok = epmesh_shared_state:set_peer(Features#{
         address => remote_address(inet:peername(Socket)),
-        stream_address => StreamAddress,
-        has_other_peers => other_peers() > 0
+        stream_address => epmesh_streams_api:address(Welcome, Socket),
+        has_other_peers => epmesh_peer_choice:has_others()
     }),
-    Up = State#state{
-        link = {up, Socket},
-        welcome = Welcome,
-        outage = undefined,
-        retry_ms = ms(first_retry),
-        forget = undefined
+    {Frames, Requests} = epmesh_requests:opened(Data#data.requests),
+    Up = Data#data{
+        requests = Requests, welcome = Welcome, outage = undefined, retry_ms = ms(first_retry)
     },
-    Watching = begin_watch(epmesh_watch:begin_all(Up#state.watch), Up),
-    Sent = maps:fold(
-        fun(Number, #{request := Request}, S) ->
-            send(epmesh_codec:request(Number, Request), S)
-        end,
-        Watching,
-        Up#state.requests
-    ),
-    ping(announce(Sent)).
-
-%% Tries the next peer, or takes the link down until the next attempt.
-fail(_Reason, #state{link = {down, _}} = State) ->
-    State;
-fail(Cause, #state{link = {Was, Socket}, untried = Untried} = State) when Was =/= up, Untried > 0 ->
-    _ = is_reference(Socket) orelse gen_tcp:close(Socket),
-    ok = report_skipped(Cause),
-    ok = epmesh_shared_state:skip_peer(),
-    dial(State#state{untried = Untried - 1, unanswered = undefined});
-fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = State) ->
-    %% A peer that has closed the link is tried first again, because it still knows this node.
-    _ = (Was =/= up orelse Cause =:= hangs) andalso epmesh_shared_state:skip_peer(),
-    %% If the link was up, requests fail with `closed`, because the peer may have executed them.
-    {Reason, Failure} =
-        case Was of
-            up -> {{lost, Cause}, closed};
-            _ -> {Cause, failure(Cause)}
-        end,
-    _ = is_reference(Socket) orelse Socket =:= State#state.unanswered orelse gen_tcp:close(Socket),
-    ok = epmesh_watch:interrupted(),
-    lists:foreach(
-        fun(#{timer := Timer} = Request) ->
-            _ = erlang:cancel_timer(Timer),
-            reply(Request, {error, Failure})
-        end,
-        maps:values(Requests)
-    ),
-    Down = State#state{
-        link = {down, Reason}, outage = Reason, requests = #{}, received = <<>>, welcome = #{}
-    },
-    announce(case Reason of
-        plain_epmd -> start_timer(ms(plain_retry), probe_epmd, forget_later(Down));
-        _ -> start_timer(retry_in(Ms), connect, Down#state{retry_ms = min(2 * Ms, ms(last_retry))})
-    end).
-
-%% A refusal is a missing permission, which would otherwise show only when the other peers fail.
-report_skipped({not_allowed, Text}) ->
-    Peer = first_peer(),
-    case not epmesh_situation:is_tool() andalso epmesh_shared_state:is_first_warning(Peer) of
-        true ->
-            Format = "epmesh: the peer at ~ts refuses this node, which asks the next one: ~ts",
-            Log = fun() -> logger:warning(Format, [epmesh_connector:describe(Peer), Text]) end,
-            epmesh_self:after_kernel_start(Log);
-        false ->
-            ok
-    end;
-report_skipped(_Outage) ->
-    ok.
-
-retry_in(RetryMs) ->
-    case epmesh_streams_api:are_waiting() of
-        true -> min(RetryMs, ms(urgent_retry));
-        false -> RetryMs
+    case gen_tcp:send(Socket, Frames) of
+        ok ->
+            ok = announce({up, Socket}, Up),
+            ping({up, Socket}, Up);
+        {error, Reason} ->
+            fail(Reason, {up, Socket}, Up)
     end.
-
-failure(plain_epmd) -> plain_epmd;
-failure({unreachable, {bad_peer, _} = Bad}) -> Bad;
-failure({not_allowed, _} = Refusal) -> Refusal;
-failure(_) -> no_peer.
-
-forget_later(#state{forget = undefined} = State) ->
-    State#state{forget = erlang:start_timer(ms(plain_keep), self(), forget)};
-forget_later(State) ->
-    State.
 
 remote_address({ok, {Address, _Port}}) -> Address;
 remote_address({error, _Closed}) -> undefined.
 
-link_of(#state{link = {up, _}}) -> up;
-link_of(#state{link = {down, Reason}}) -> {down, Reason};
-link_of(_) -> connecting.
-
-announce(State) ->
-    ok = epmesh_shared_state:set_outage(State#state.outage),
-    gen_server:cast(epmesh_registration, {link, link_of(State)}),
-    ok = epmesh_streams_api:linked(link_of(State) =:= up),
-    State.
-
-start_timer(Ms, Event, State) ->
-    (stop_timer(State))#state{timer = erlang:start_timer(Ms, self(), Event)}.
-
-shorten_timer(Ms, Event, #state{timer = Timer} = State) ->
-    case is_reference(Timer) andalso erlang:read_timer(Timer) of
-        Left when is_integer(Left), Left > Ms -> start_timer(Ms, Event, State);
-        _ -> State
+ping(State, Data) ->
+    case send(epmesh_requests:tell([ping], Data#data.requests), State, Data) of
+        {keep_state, Sent} -> wait(ms(ping), ping, State, Sent#data{heard = false});
+        Failed -> Failed
     end.
 
-stop_timer(#state{timer = undefined} = State) ->
-    State;
-stop_timer(#state{timer = Timer} = State) ->
-    _ = erlang:cancel_timer(Timer),
-    State#state{timer = undefined}.
-
-send(_Bytes, #state{link = {down, _}} = State) ->
-    State;
-send(Bytes, #state{link = {_, Socket}} = State) ->
-    case gen_tcp:send(Socket, Bytes) of
-        ok -> State;
-        {error, Reason} -> fail(Reason, State)
+%% If the link was up, requests fail with `closed`, because the peer may have executed them.
+fail(Cause, {up, _} = State, Data) ->
+    ok = close(State),
+    ok = epmesh_peer_choice:lost(Cause),
+    go_down({lost, Cause}, closed, Data);
+fail(Cause, State, #data{unanswered = Unanswered} = Data) ->
+    case epmesh_peer_choice:next(Cause, Data#data.choice) of
+        {ok, Choice} ->
+            ok = close(State),
+            dial(Data#data{choice = Choice, unanswered = undefined});
+        none when Unanswered =/= undefined ->
+            go_down(Cause, failure(Cause), Data);
+        none ->
+            ok = close(State),
+            go_down(Cause, failure(Cause), Data)
     end.
+
+go_down(Reason, Failure, #data{retry_ms = Ms} = Data) ->
+    Requests = epmesh_requests:closed(Failure, Data#data.requests),
+    Down = Data#data{outage = Reason, requests = Requests, received = <<>>, welcome = #{}},
+    State = {down, Reason},
+    ok = announce(State, Down),
+    case Reason of
+        plain_epmd ->
+            Forgetting = Down#data{requests = epmesh_requests:forget_later(Requests)},
+            wait(ms(plain_retry), probe_epmd, State, Forgetting);
+        _ ->
+            wait(retry_in(Ms), connect, State, Down#data{retry_ms = min(2 * Ms, ms(last_retry))})
+    end.
+
+close({connecting, _Connector}) -> ok;
+close({_, Socket}) -> gen_tcp:close(Socket).
+
+%% A close before the welcome normally means a C epmd, which is retried only slowly. But there are
+%% four exceptions, which keep the fast retries: a hanging peer may have been killed; a forwarded
+%% port closes like this while the peer behind it restarts; so may a stopping peer, which open
+%% streams (resumable connections) need back quickly; and another peer may return.
+cause_of_silent_close(#data{outage = Outage}) ->
+    HasHung = lists:member(Outage, [hangs, {lost, hangs}]),
+    IsAwaited = epmesh_situation:peer() =:= forwarded orelse epmesh_streams_api:exist(),
+    case HasHung orelse IsAwaited orelse epmesh_peer_choice:has_others() of
+        true -> closed;
+        false -> plain_epmd
+    end.
+
+%% Once a probe has found this node's name, the first one that misses it tries a session. A miss
+%% then means a new server, with which OTP before 23.3 does not register again.
+probed(epmd, State, Data) ->
+    wait(ms(plain_retry), probe_epmd, State, Data#data{probes = ?MAX_EPMD_PROBES});
+probed(unknown, State, #data{probes = Probes} = Data) when Probes < ?MAX_EPMD_PROBES ->
+    wait(ms(plain_retry), probe_epmd, State, Data#data{probes = Probes + 1});
+probed(_Result, _State, Data) ->
+    connect(Data).
+
+%% Leaves the dialled peer if another one is now the first choice. The caller gets its answer
+%% afterwards, so that it finds the link's new state.
+follow_choice(From, State, Data) ->
+    Next =
+        case epmesh_peer_choice:is_outdated(Data#data.choice) of
+            true -> leave(State, Data);
+            false -> keep_state_and_data
+        end,
+    ok = gen_statem:reply(From, ok),
+    Next.
+
+leave({down, _}, _Data) ->
+    keep_state_and_data;
+leave({up, _} = State, Data) ->
+    {next_state, {down, _}, Down, _Timeout} = fail(closed, State, Data),
+    connect(Down);
+leave(State, Data) ->
+    ok = close(State),
+    connect(Data).
 
 %% Requests.
 
-ask(From, _Request, _Timeout, #state{requests = Requests} = State) when
-    map_size(Requests) >= ?MAX_REQUESTS
-->
-    reply(#{from => From}, {error, busy}),
-    State;
-ask(From, Request, Timeout, #state{link = {down, Reason}} = State) ->
-    case connects_at_once(Request, Reason) of
-        true ->
-            ask(From, Request, Timeout, connect(State));
-        false ->
-            reply(#{from => From}, {error, failure(Reason)}),
-            State
-    end;
-ask(From, Request, Timeout, #state{next = Number, requests = Requests} = State) ->
-    Waiting = #{
-        from => From,
-        request => Request,
-        timer => erlang:start_timer(Timeout, self(), {request, Number}),
-        parts => []
-    },
-    More = State#state{next = next(Number), requests = Requests#{Number => Waiting}},
-    case State#state.link of
-        {up, _} -> send(epmesh_codec:request(Number, Request), More);
-        _ -> More
+ask(From, Request, Timeout, State, Data) ->
+    Add = fun() -> epmesh_requests:add(From, Request, Timeout, Data#data.requests) end,
+    case State of
+        {up, _} ->
+            send(Add(), State, Data);
+        {down, Reason} ->
+            case connects_at_once(Request, Reason) of
+                true -> connect(hold(Add(), Data));
+                false -> {keep_state_and_data, {reply, From, {error, failure(Reason)}}}
+            end;
+        _ ->
+            {keep_state, hold(Add(), Data)}
+    end.
+
+%% The request is sent after the welcome.
+hold({_Frames, Requests}, Data) ->
+    Data#data{requests = Requests}.
+
+send({[], Requests}, _State, Data) ->
+    {keep_state, Data#data{requests = Requests}};
+send({Frames, Requests}, {up, Socket} = State, Data) ->
+    case gen_tcp:send(Socket, Frames) of
+        ok -> {keep_state, Data#data{requests = Requests}};
+        {error, Reason} -> fail(Reason, State, Data#data{requests = Requests})
     end.
 
 %% A lookup triggers a reconnect at once, because the peer may have returned since the last attempt.
@@ -525,99 +486,34 @@ is_cheap_to_retry({unreachable, Error}) ->
 is_cheap_to_retry(Reason) ->
     Reason =:= closed orelse Reason =:= {lost, closed}.
 
-next(16#ffffffff) -> 1;
-next(Number) -> Number + 1.
+failure(plain_epmd) -> plain_epmd;
+failure({unreachable, {bad_peer, _} = Bad}) -> Bad;
+failure({not_allowed, _} = Refusal) -> Refusal;
+failure(_) -> no_peer.
 
-reply(#{from := none}, _Reply) -> ok;
-reply(#{from := From}, Reply) -> gen_server:reply(From, Reply).
+%% Timeouts, and what other processes learn of the link.
 
-tell(Request, State) ->
-    ask(none, Request, ms(ping), State).
+wait(Ms, Event, State, Data) ->
+    Deadline = erlang:monotonic_time(millisecond) + Ms,
+    {next_state, State, Data#data{deadline = Deadline}, {state_timeout, Ms, Event}}.
 
-%% A watch has a request number, but is not in `requests`, because it gets many answers.
-begin_watch({Request, Watch}, #state{next = Number} = State) ->
-    Begun = epmesh_watch:begun(Number, Watch),
-    send(epmesh_codec:request(Number, Request), State#state{next = next(Number), watch = Begun}).
-
-%% Incoming frames.
-
-frames(#state{received = Received, link = {_, Socket}} = State) ->
-    case epmesh_codec:split(Received) of
-        {ok, Frame, Rest} ->
-            case message(epmesh_codec:decode(Frame), State#state{received = Rest}) of
-                #state{link = {_, Socket}} = Next -> frames(Next);
-                Closed -> Closed
-            end;
-        more ->
-            _ = inet:setopts(Socket, [{active, once}]),
-            State;
-        {malformed, Text} ->
-            fail({malformed, Text}, State)
+wait_at_most(Ms, Event, State, #data{deadline = Deadline} = Data) ->
+    case is_integer(Deadline) andalso Deadline - erlang:monotonic_time(millisecond) > Ms of
+        true -> wait(Ms, Event, State, Data);
+        false -> keep_state_and_data
     end.
 
-message({malformed, Text}, State) ->
-    fail({malformed, Text}, State);
-message({welcome, Welcome}, #state{link = {greeting, _}} = State) ->
-    welcome(Welcome, State);
-message({error, 0, Code, Text}, State) ->
-    fail({Code, Text}, State);
-message(Other, #state{link = {greeting, _}} = State) ->
-    fail({malformed, {expected, welcome, Other}}, State);
-message({answer, Number, {watched, Kind, More, Version, Nodes, Gone}}, State) ->
-    Watched = {watched, Kind, More, Version, from_here(Nodes, State), Gone},
-    {Requests, Next} = epmesh_watch:watched(Number, Watched, State#state.watch),
-    ok = epmesh_streams_api:listed([Node || {Node, _, _} <- Nodes]),
-    lists:foldl(fun tell/2, State#state{watch = Next}, Requests);
-message({answer, Number, {found, {Node, _, _} = Found}}, State) ->
-    answer(Number, {found, hd(from_here([Found], State))}, found(Node, State));
-message({answer, Number, Answer}, State) ->
-    answer(Number, Answer, State);
-message({error, Number, Code, Text}, #state{watch = Watch} = State) ->
-    Failed = State#state{watch = epmesh_watch:failed(Number, Code, Watch)},
-    answer(Number, {error, {Code, Text}}, Failed);
-message({warning, Text, _Lag}, State) ->
-    ok = epmesh_answer:warn(Text),
-    State;
-message(stop_query, State) ->
-    tell({stopping, epmesh_self:is_stopping() orelse epmesh_signal:is_told_to_stop()}, State);
-message(Reason, State) when Reason =:= left; Reason =:= shutdown ->
-    ok = epmesh_shared_state:set_stop_reason(Reason),
-    State;
-message(_Unknown, State) ->
-    %% A message from a newer peer. The protocol allows clients to ignore unknown types.
-    State.
-
-%% Uses host-local addresses for the nodes of the peer's own host, which may listen only there.
-%% Other hosts and containers cannot reach those addresses.
-from_here(Nodes, #state{welcome = #{peer := Peer}}) ->
-    case epmesh_situation:peer() of
-        remote -> Nodes;
-        _ -> [epmesh_entry_codec:local_endpoint(Node, Peer) || Node <- Nodes]
+retry_in(RetryMs) ->
+    case epmesh_streams_api:are_waiting() of
+        true -> min(RetryMs, ms(urgent_retry));
+        false -> RetryMs
     end.
 
-%% Unless all names are watched, watches each name that was looked up.
-found(Node, #state{watch = Watch} = State) ->
-    {Requests, Begin} = epmesh_watch:found(Node, Watch),
-    Told = lists:foldl(fun tell/2, State, Requests),
-    case Begin of
-        none -> Told;
-        _ -> begin_watch(Begin, Told)
-    end.
+announce(State, #data{outage = Outage}) ->
+    ok = epmesh_shared_state:set_outage(Outage),
+    gen_server:cast(epmesh_registration, {link, link_of(State)}),
+    epmesh_streams_api:linked(link_of(State) =:= up).
 
-answer(Number, Answer, #state{requests = Requests} = State) ->
-    case maps:take(Number, Requests) of
-        {#{parts := Parts} = Request, Others} ->
-            case Answer of
-                {part, true, Part} ->
-                    More = Request#{parts := [Part | Parts]},
-                    State#state{requests = Requests#{Number := More}};
-                _ ->
-                    #{timer := Timer} = Request,
-                    _ = erlang:cancel_timer(Timer),
-                    reply(Request, epmesh_answer:result(Answer, Parts)),
-                    State#state{requests = Others}
-            end;
-        error ->
-            %% Nobody waits for this answer, for example because the request has timed out.
-            State
-    end.
+link_of({up, _}) -> up;
+link_of({down, Reason}) -> {down, Reason};
+link_of(_) -> connecting.
