@@ -17,12 +17,12 @@ newConnection_fitsIntoDistributionsTime_test() ->
     ).
 
 clientTimeouts_exceedRelayTimeouts_test() ->
-    ?assert(default(join) > of_relay("CALL_TIMEOUT") + of_relay("REREGISTER_TIMEOUT")),
-    ?assert(default(join) > of_relay("JOIN_TIMEOUT")),
-    ?assert(default(greeting) > of_relay("CALL_TIMEOUT")).
+    ?assert(default(join) > of_relay("call") + of_relay("reregister")),
+    ?assert(default(join) > of_relay("join")),
+    ?assert(default(greeting) > of_relay("call")).
 
 relayTimeout_exceedsClientRetryIntervals_test() ->
-    ?assert(of_relay("REREGISTER_TIMEOUT") > max(default(last_retry), default(register_again))).
+    ?assert(of_relay("reregister") > max(default(last_retry), default(register_again))).
 
 interruptedStream_retriesSeveralTimesBeforeTickTimeout_test() ->
     ?assert(default(silence) >= 2 * default(heartbeat)),
@@ -39,11 +39,9 @@ ms_givenByATest_replacesOnlyLimits_test() ->
 
 default(Name) -> element(2, epmesh_times:default(Name)).
 
-%% Reads a constant such as Duration.ofMillis(3_500) from the relay's Java source.
 of_relay(Name) ->
-    File = "registry-node/addons/relay/src/main/java/io/epmesh/addon/relay/proxy/Connector.java",
-    {ok, Source} = file:read_file(filename:join(epmesh_tree:root(), File)),
-    Pattern = [" ", Name, " = Duration\\.of(Millis|Seconds)\\(([0-9_]+)\\)"],
-    {match, [Unit, Digits]} = re:run(Source, Pattern, [{capture, all_but_first, list}]),
-    Number = list_to_integer([Digit || Digit <- Digits, Digit =/= $_]),
-    Number * map_get(Unit, #{"Millis" => 1, "Seconds" => 1000}).
+    File = "registry-node/addons/relay/src/test/resources/relay-timeouts.properties",
+    {ok, Text} = file:read_file(filename:join(epmesh_tree:root(), File)),
+    Lines = [string:split(Line, "=") || Line <- string:lexemes(binary_to_list(Text), "\n")],
+    [Ms] = [Value || [Key, Value] <- Lines, Key =:= Name],
+    list_to_integer(Ms).

@@ -41,7 +41,7 @@ final class Connector {
 
     /// The timeout for a stream port's answer. It is long enough for a busy node, but shorter than
     /// the timeout of a remote relay that is waiting for this relay.
-    private static final Duration CALL_TIMEOUT = Duration.ofMillis(3_500);
+    static final Duration CALL_TIMEOUT = Duration.ofMillis(3_500);
 
     /// The timeout for checking whether a node is still running after its connection broke. It is
     /// short, because the other node is notified only after the check.
