@@ -29,7 +29,10 @@
 %% Creates the ETS table unless it exists. The calling process owns the table.
 -spec create() -> ok.
 create() ->
-    _ = ets:whereis(?MODULE) =/= undefined orelse ets:new(?MODULE, [named_table, public]),
+    case ets:whereis(?MODULE) of
+        undefined -> ?MODULE = ets:new(?MODULE, [named_table, public]);
+        _Exists -> ?MODULE
+    end,
     ok.
 
 -spec put(Node :: binary(), change()) -> ok.

@@ -27,7 +27,10 @@
 %% Creates the ETS table unless it exists. The calling process owns the table.
 -spec create() -> ok.
 create() ->
-    _ = ets:whereis(?MODULE) =/= undefined orelse ets:new(?MODULE, [named_table, public]),
+    case ets:whereis(?MODULE) of
+        undefined -> ?MODULE = ets:new(?MODULE, [named_table, public]);
+        _Exists -> ?MODULE
+    end,
     ok.
 
 %% Records a snapshot of the local peer's list of peers. Fails if the local peer does not list

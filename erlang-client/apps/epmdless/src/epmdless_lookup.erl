@@ -64,8 +64,8 @@ unmapped(Name, Host, Family, Fallback, InMesh) ->
 %% whatever listens at that port. That is often a tunnel, so the mesh is not asked.
 tunnel_port(Name, Host) ->
     IsShell = epmesh_self:listener() =:= undefined andalso not epmesh_self:is_forwarded(),
-    case IsShell andalso epmesh_text:full_name(Name, Host) of
-        {ok, Node} ->
+    case epmesh_text:full_name(Name, Host) of
+        {ok, Node} when IsShell ->
             case epmesh_lookup:loopback_host(Node) of
                 {ok, _} -> epmdless_port:remsh();
                 error -> error
@@ -76,7 +76,7 @@ tunnel_port(Name, Host) ->
 
 by_name(Name, Host, Family, Fallback, {ok, _, _, _} = InMesh) ->
     {ok, Node} = epmesh_text:full_name(Name, Host),
-    case not epmesh_self:is_forwarded() andalso epmesh_directory:lookup(Node) of
+    case entry(Node, epmesh_self:is_forwarded()) of
         {ok, Entry} ->
             case is_relay(InMesh, Entry) of
                 true -> InMesh;
@@ -95,6 +95,9 @@ by_name(Name, Host, Family, _Fallback, {error, eafnosupport} = Error) ->
     end;
 by_name(_Name, _Host, _Family, _Fallback, NotInMesh) ->
     NotInMesh.
+
+entry(_Node, _IsForwarded = true) -> {error, forwarded};
+entry(Node, false) -> epmesh_directory:lookup(Node).
 
 %% Whether the lookup returned a listener of the local relay, which must not be bypassed. Those
 %% listeners are on loopback. Their ports can equal the registered port only by chance, and only for
@@ -148,10 +151,13 @@ fall_back(_Host, _First, Endpoint) ->
 %% {error, timeout} so that the caller uses Known. Otherwise waits for the name server.
 resolve_or_use(Host, Family, Known) ->
     {_, Query} = spawn_monitor(fun() -> exit(epmesh_lookup:resolve(Host, Family)) end),
-    Answer = await(Query, ms(resolve)),
-    case Answer =:= pending andalso probe(Known) of
-        false ->
-            Answer;
+    case await(Query, ms(resolve)) of
+        pending -> use_or_await(Query, Host, Family, Known);
+        Answer -> Answer
+    end.
+
+use_or_await(Query, Host, Family, Known) ->
+    case probe(Known) of
         open ->
             true = demonitor(Query, [flush]),
             _ = spawn(fun() -> check_late_answer(Host, Family, Known) end),
@@ -179,14 +185,16 @@ check_late_answer(Host, Family, {ok, Dialled, _, _}) ->
 %% Warns once per host and address. A local address needs no warning, as no network is involved.
 warn(Host, Why, Address) ->
     IsRemote = not epmesh_container:is_own_address(Address),
-    _ =
-        IsRemote andalso epmesh_shared_state:is_first_warning({fall_back, Host, Address}) andalso
+    case IsRemote andalso epmesh_shared_state:is_first_warning({fall_back, Host, Address}) of
+        true ->
             logger:warning(
                 "epmesh: using ~s for a node on ~0tp, because ~s. That may be another network. "
                 "If a node must be reached in one network only, let it listen only there.",
                 [inet:ntoa(Address), Host, Why]
-            ),
-    ok.
+            );
+        false ->
+            ok
+    end.
 
 if_open(Endpoint, Otherwise) ->
     case probe(Endpoint) of
@@ -287,8 +295,8 @@ own(Name, Host, Family) ->
 %% Finds this node's change for a name. Changes are ignored with EPMESH_VIA, because all connections
 %% then go through the remote peer.
 change(Name, Host) ->
-    case not epmesh_self:is_forwarded() andalso epmesh_text:full_name(Name, Host) of
-        {ok, Node} -> change(Node);
+    case {epmesh_self:is_forwarded(), epmesh_text:full_name(Name, Host)} of
+        {false, {ok, Node}} -> change(Node);
         _ -> undefined
     end.
 
@@ -345,8 +353,10 @@ either(Host, Own, InMesh) ->
             false -> should_fall_back(Own, InMesh)
         end,
     case TakesMesh of
+        true when HasRelay ->
+            mesh;
         true ->
-            _ = HasRelay orelse fall_back(Host, Own, InMesh),
+            _ = fall_back(Host, Own, InMesh),
             mesh;
         false ->
             Own

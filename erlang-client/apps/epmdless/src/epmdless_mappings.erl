@@ -25,14 +25,18 @@ add_own(_Node, _Where, Port) when not is_integer(Port); Port < 1; Port > 65535 -
     {error, {bad_port, Port}};
 add_own(Node, Where, Port) ->
     case {parse(Node), given(Where)} of
-        {{ok, Full, _Short, Named}, {ok, Host}} ->
-            Address = resolve(hd([Text || Text <- [Host, Named], Text =/= undefined])),
-            epmdless_sharing:change(Full, #{host => Host, address => Address, port => Port});
+        {{ok, Full, _Short, Named}, {ok, undefined}} ->
+            change(Full, undefined, resolve(Named), Port);
+        {{ok, Full, _Short, _Named}, {ok, Host}} ->
+            change(Full, Host, resolve(Host), Port);
         {error, _} ->
             {error, {bad_name, Node}};
         {_, {error, _} = Error} ->
             Error
     end.
+
+change(Node, Host, Address, Port) ->
+    epmdless_sharing:change(Node, #{host => Host, address => Address, port => Port}).
 
 given(named) ->
     {ok, undefined};
@@ -49,12 +53,12 @@ given({at, Host}) ->
 
 -spec remove(epmesh:name()) -> ok | {error, term()}.
 remove(Node) ->
-    case has_own() andalso parse(Node) of
-        {ok, Full, Short, Host} ->
+    case {has_own(), parse(Node)} of
+        {true, {ok, Full, Short, Host}} ->
             lists:foreach(fun remove_own/1, [Full | aliases(Full, Short, Host)]);
-        error ->
+        {true, error} ->
             {error, {bad_name, Node}};
-        false ->
+        {false, _} ->
             epmesh:remove_node(Node)
     end.
 
@@ -66,17 +70,26 @@ remove_own(Node) ->
 aliases(Node, Short, Host) ->
     IsUnknown =
         epmdless_changes:get(Node) =:= undefined andalso epmesh_names:info(Node) =:= undefined,
-    case IsUnknown andalso epmdless_changes:all() =/= [] andalso resolve(Host) of
-        Address when is_tuple(Address) ->
-            [Alias || {Alias, _} <- epmdless_changes:at(Short, Address)];
-        _ ->
-            []
+    case IsUnknown andalso epmdless_changes:all() =/= [] of
+        true -> names_at(Short, resolve(Host));
+        false -> []
     end.
+
+names_at(Short, Address) when is_tuple(Address) ->
+    [Alias || {Alias, _} <- epmdless_changes:at(Short, Address)];
+names_at(_Short, _Unresolved) ->
+    [].
 
 %% The mappings of the mesh, with the changes of this node that the mesh lacks.
 -spec list() -> [listed()] | {error, term()}.
 list() ->
-    case has_own() andalso epmdless_sharing:mappings() of
+    case has_own() of
+        true -> list_with_own();
+        false -> with_mappings(fun(Mappings) -> with_own(Mappings, []) end)
+    end.
+
+list_with_own() ->
+    case epmdless_sharing:mappings() of
         {ok, Mappings} ->
             Peer = maps:get(peer, epmesh_session:info(), undefined),
             InMesh = maps:from_list([{Node, true} || #{node := Node} <- Mappings]),
@@ -89,9 +102,7 @@ list() ->
             with_own(Mappings, lists:filter(Lacks, listable()));
         {error, _} ->
             Known = [Entry || #{source := mapping} = Entry <- epmesh_names:all()],
-            with_own(Known, listable());
-        false ->
-            with_mappings(fun(Mappings) -> with_own(Mappings, []) end)
+            with_own(Known, listable())
     end.
 
 listable() ->
@@ -124,7 +135,10 @@ replace(Before, Nodes) ->
     Kept = [Full || {Node, _} <- Nodes, {ok, Full, _, _} <- [parse(Node)]],
     Removed = [remove(Node) || Node <- Before -- Kept],
     Added = [add_or_skip(Node, Port) || {Node, Port} <- Nodes],
-    hd([Error || {error, _} = Error <- Removed ++ Added] ++ [ok]).
+    case lists:keyfind(error, 1, Removed ++ Added) of
+        {error, _} = First -> First;
+        false -> ok
+    end.
 
 add_or_skip(Node, Port) ->
     case add(Node, named, Port) of

@@ -61,5 +61,9 @@ listen_at(Port) ->
 %% Loads the epmdless application if needed, since distribution starts before that, except in a
 %% release. An unnecessary application:load/1 would block net_kernel while any application stops.
 setting(Key) ->
-    _ = application:get_key(epmdless, vsn) =/= undefined orelse application:load(epmdless),
+    _ =
+        case application:get_key(epmdless, vsn) of
+            undefined -> application:load(epmdless);
+            {ok, _} -> ok
+        end,
     application:get_env(epmdless, Key).

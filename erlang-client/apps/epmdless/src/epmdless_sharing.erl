@@ -26,7 +26,11 @@
 %% mapping whose host this node could not resolve fails unless the peer accepts it.
 -spec change(Node :: binary(), epmdless_changes:target() | removed) -> ok | {error, nxdomain}.
 change(Node, To) ->
-    _ = whereis(?MODULE) =/= undefined orelse start(),
+    _ =
+        case whereis(?MODULE) of
+            undefined -> start();
+            _Running -> ok
+        end,
     gen_server:call(?MODULE, {change, Node, To}, infinity).
 
 start() ->
@@ -114,7 +118,8 @@ is_unwatched() ->
 schedule(#state{timer = Timer, needs_sync = NeedsSync, poll_ms = PollMs} = State) ->
     Left = is_reference(Timer) andalso erlang:read_timer(Timer),
     Soon = ms(share_again),
-    case NeedsSync orelse waiting() =/= [] of
+    HasWork = NeedsSync orelse waiting() =/= [],
+    case HasWork of
         true when Timer =:= undefined; is_integer(Left), Left > Soon ->
             start_timer(Soon, State);
         false when Timer =:= undefined ->
@@ -129,9 +134,11 @@ schedule(#state{timer = Timer, needs_sync = NeedsSync, poll_ms = PollMs} = State
 poll_ms({ok, #{others := Others}}) -> max(ms(share_again), ms(look_per_peer) * length(Others));
 poll_ms({error, _}) -> ms(share_again).
 
+start_timer(Ms, #state{timer = undefined} = State) ->
+    State#state{timer = erlang:start_timer(Ms, self(), retry)};
 start_timer(Ms, #state{timer = Timer} = State) ->
-    _ = is_reference(Timer) andalso erlang:cancel_timer(Timer),
-    State#state{timer = erlang:start_timer(Ms, self(), retry)}.
+    _ = erlang:cancel_timer(Timer),
+    start_timer(Ms, State#state{timer = undefined}).
 
 waiting() ->
     [Own || {_, #{shared := false}} = Own <- epmdless_changes:all()].
@@ -188,9 +195,10 @@ keep_unshared(Node, #{to := To} = Change, Old, Reason) ->
         false ->
             ok = epmdless_changes:put(Node, Change),
             %% Compare before warning, because the mesh may already match the change.
-            _ =
-                remedy(Reason) =/= peer andalso is_new_failure(Node, Reason) andalso
-                    compare(snapshot()),
+            case remedy(Reason) =/= peer andalso is_new_failure(Node, Reason) of
+                true -> compare(snapshot());
+                false -> ok
+            end,
             log(Node, Reason)
     end.
 

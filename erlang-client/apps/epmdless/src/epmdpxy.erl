@@ -25,9 +25,10 @@ start() ->
 -spec start(inet:port_number()) -> {ok, []} | {error, epmesh:reason()}.
 start(Port) when is_integer(Port), Port >= 1, Port =< 65535 ->
     %% Keep an existing EPMESH_PEER, which may name a peer on another host.
-    _ =
-        os:getenv("EPMESH_PEER", "") =:= "" andalso
-            os:putenv("EPMESH_PEER", "127.0.0.1:" ++ integer_to_list(Port)),
+    case os:getenv("EPMESH_PEER", "") of
+        "" -> os:putenv("EPMESH_PEER", "127.0.0.1:" ++ integer_to_list(Port));
+        _Given -> true
+    end,
     start();
 start(Port) ->
     {error, {bad_port, Port}}.

@@ -13,9 +13,10 @@
 %% Called by net_kernel while it starts.
 -spec connect() -> ok.
 connect() ->
-    HasWork = is_wanted() orelse ignored_modules() =/= [] orelse is_ignored_by_escript(),
-    _ = HasWork andalso start_holding(self()),
-    ok.
+    case is_wanted() orelse ignored_modules() =/= [] orelse is_ignored_by_escript() of
+        true -> start_holding(self());
+        false -> ok
+    end.
 
 %% Starts epmesh_autoconnect if it is wanted and not running yet. The epmesh application calls this
 %% too, to wait for the first connection attempts.
@@ -38,7 +39,8 @@ start_holding(Kernel) ->
     receive
         {Holder, holds} -> erlang:demonitor(Monitor, [flush]);
         {'DOWN', Monitor, process, _, _} -> false
-    end.
+    end,
+    ok.
 
 %% Suspends the boot process. The VM resumes it when this process exits, for whatever reason.
 hold(Kernel) ->
@@ -52,7 +54,10 @@ hold(Kernel) ->
 
 before_applications() ->
     lists:foreach(fun report_ignored/1, ignored_modules()),
-    _ = is_ignored_by_escript() andalso report_escript(),
+    case is_ignored_by_escript() of
+        true -> report_escript();
+        false -> ok
+    end,
     epmesh_autoconnect:await(ensure_connecting()).
 
 %% Bypasses the logger, which would write into the script's output.

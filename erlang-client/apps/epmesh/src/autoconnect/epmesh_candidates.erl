@@ -28,18 +28,21 @@
 caller(Entries) ->
     Node = atom_to_binary(node(), utf8),
     [_, Host] = split(Node),
-    Needed = form(Host) =:= qualified andalso lists:any(fun is_assumed/1, Entries),
-    Peers =
-        case Needed andalso epmesh_session:request(peers, ms(candidates)) of
-            {ok, Known} -> Known;
-            _ -> []
-        end,
+    Peers = peers(form(Host) =:= qualified andalso lists:any(fun is_assumed/1, Entries)),
     #{
         node => Node,
         longnames => net_kernel:longnames() =:= true,
         peer => maps:get(peer, epmesh_session:info(), undefined),
         hosts => maps:from_list([{Id, Hosts} || #{id := Id, hosts := Hosts} <- Peers])
     }.
+
+peers(_AreNeeded = false) ->
+    [];
+peers(true) ->
+    case epmesh_session:request(peers, ms(candidates)) of
+        {ok, Peers} -> Peers;
+        {error, _} -> []
+    end.
 
 -spec is_assumed(epmesh:entry()) -> boolean().
 is_assumed(#{host_is := HostIs, source := Source}) ->

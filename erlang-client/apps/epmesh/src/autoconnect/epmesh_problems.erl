@@ -44,15 +44,16 @@ listed(Entries, Search) ->
     lists:foldl(fun changed/2, Search#search{mismatched = #{}}, Entries).
 
 -spec changed(epmesh:entry(), search()) -> search().
-changed(#{node := Node} = Entry, #search{patterns = Patterns, mismatched = Mismatched} = Search) ->
-    case epmesh_pattern:matches(Node, Patterns) andalso {matches, is_mismatched(Entry)} of
-        {matches, true} ->
-            Search#search{has_matched = true, mismatched = Mismatched#{Node => true}};
-        {matches, false} ->
-            gone(Node, Search#search{has_matched = true});
-        false ->
-            Search
+changed(#{node := Node} = Entry, #search{patterns = Patterns} = Search) ->
+    case epmesh_pattern:matches(Node, Patterns) of
+        true -> matched(Node, is_mismatched(Entry), Search#search{has_matched = true});
+        false -> Search
     end.
+
+matched(Node, _IsMismatched = true, #search{mismatched = Mismatched} = Search) ->
+    Search#search{mismatched = Mismatched#{Node => true}};
+matched(Node, false, Search) ->
+    gone(Node, Search).
 
 is_mismatched(#{node := Node, type := normal, state := up} = Entry) ->
     is_alive() andalso not epmesh_auto_variable:skips(Node) andalso

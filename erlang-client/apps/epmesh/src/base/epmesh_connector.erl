@@ -32,10 +32,12 @@ start(Family, Which) ->
 -spec dialled(gen_tcp:socket()) -> loopback | network.
 dialled(Socket) ->
     case inet:peername(Socket) of
-        {ok, {{127, _, _, _}, _}} -> loopback;
-        {ok, {{0, 0, 0, 0, 0, 0, 0, 1}, _}} -> loopback;
-        _OtherOrClosed -> network
+        {ok, {Address, _Port}} -> kind(epmesh_this_host:is_loopback(Address));
+        {error, _Closed} -> network
     end.
+
+kind(_IsLoopback = true) -> loopback;
+kind(false) -> network.
 
 connect(Owner, Family, Which) ->
     case peers() of

@@ -38,8 +38,8 @@ relay() ->
 %% Whether peer/0 would be `remote`, without the saved answer.
 -spec detect_remote_peer() -> boolean().
 detect_remote_peer() ->
-    case not epmesh_self:is_forwarded() andalso epmesh_connector:peers() of
-        {ok, Peers} -> not lists:any(fun epmesh_connector:is_on_this_host/1, Peers);
+    case {epmesh_self:is_forwarded(), epmesh_connector:peers()} of
+        {false, {ok, Peers}} -> not lists:any(fun epmesh_connector:is_on_this_host/1, Peers);
         _ForwardedOrMalformed -> false
     end.
 
@@ -73,11 +73,13 @@ has_flags_of_a_tool() ->
 %% user's application as erl would.
 escript() ->
     Script = os:getenv("ESCRIPT_NAME"),
-    case has_argument(Script) andalso {filename:basename(Script), has_argument("shell")} of
-        false -> none;
-        {"rebar3", true} -> none;
-        {Name, _} -> Name
+    case has_argument(Script) of
+        true -> escript(filename:basename(Script), has_argument("shell"));
+        false -> none
     end.
+
+escript("rebar3", _IsShell = true) -> none;
+escript(Name, _IsShell) -> Name.
 
 has_flag(Flag, Values) ->
     lists:member({Flag, Values}, init:get_arguments()).

@@ -1,7 +1,7 @@
 %% Converts names from users and the kernel to the wire's form.
 -module(epmesh_text).
 
--export([to_binary/1, full_name/2, is_loopback/1]).
+-export([to_binary/1, full_name/2, means_loopback/1]).
 
 -export_type([text/0]).
 
@@ -32,9 +32,9 @@ to_binary(_) ->
     error.
 
 %% Whether the host part of a name stands for loopback.
--spec is_loopback(Host :: binary()) -> boolean().
-is_loopback(<<"localhost">>) -> true;
-is_loopback(<<"::1">>) -> true;
-is_loopback(<<"127.", _/bits>> = Host) ->
+-spec means_loopback(Host :: binary()) -> boolean().
+means_loopback(<<"localhost">>) -> true;
+means_loopback(<<"::1">>) -> true;
+means_loopback(<<"127.", _/bits>> = Host) ->
     inet:parse_ipv4_address(binary_to_list(Host)) =/= {error, einval};
-is_loopback(_) -> false.
+means_loopback(_) -> false.

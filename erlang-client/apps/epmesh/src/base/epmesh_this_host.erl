@@ -2,6 +2,7 @@
 -module(epmesh_this_host).
 
 -export([is_own_host/1, is_own_name/1, is_own_address/1, addresses/0, in_hosts_file/1, random/0]).
+-export([is_loopback/1]).
 
 %% Whether the system itself has this host name or address.
 -spec is_own_host(binary()) -> boolean().
@@ -21,6 +22,12 @@ is_own_name(Host) ->
 is_own_address({127, _, _, _}) -> true;
 is_own_address({0, 0, 0, 0}) -> true;
 is_own_address(Address) -> lists:member(Address, addresses()).
+
+%% Whether an address is loopback. A host name, which an endpoint may have instead, is not.
+-spec is_loopback(term()) -> boolean().
+is_loopback({127, _, _, _}) -> true;
+is_loopback({0, 0, 0, 0, 0, 16#ffff, High, _}) -> High bsr 8 =:= 127;
+is_loopback(Address) -> Address =:= {0, 0, 0, 0, 0, 0, 0, 1}.
 
 %% The addresses of all network interfaces, or only ::1 if a sandbox forbids listing them.
 -spec addresses() -> [inet:ip_address()].

@@ -15,8 +15,12 @@
 ms(Name) ->
     case default(Name) of
         {pause, Ms} -> Ms;
-        {limit, Ms} -> hd([Its || {Key, Its} <- given(), Key =:= Name orelse Key =:= all] ++ [Ms])
+        {limit, Ms} -> first_match(Name, given(), Ms)
     end.
+
+first_match(Name, [{Key, Ms} | _], _Default) when Key =:= Name; Key =:= all -> Ms;
+first_match(Name, [_ | Others], Default) -> first_match(Name, Others, Default);
+first_match(_Name, [], Default) -> Default.
 
 %% The next monotonic time that is a multiple of an interval. Timers that use it fire together, so
 %% that they wake the node only once.

@@ -41,25 +41,25 @@ examine(Node) ->
 %% Adds a hint if an unreachable node seems to have a container address, which may be valid only on
 %% its own host.
 with_container(#{cause := Cause, node := Node} = Facts) ->
-    IsUnreached = lists:member(Cause, [
-        via, no_epmd, unknown_name, port_closed, port_filtered, no_answer, other_node
-    ]),
-    case IsUnreached andalso entry(Node) of
-        #{peer := Owner, address := Address} when is_tuple(Address) ->
-            case is_foreign(Address, Owner) of
-                true -> Facts#{container => Address};
-                false -> Facts
-            end;
-        _ ->
-            Facts
+    Unreached = [via, no_epmd, unknown_name, port_closed, port_filtered, no_answer, other_node],
+    case lists:member(Cause, Unreached) of
+        true -> maps:merge(Facts, container(entry(Node)));
+        false -> Facts
     end.
 
+container(#{peer := Owner, address := Address}) when is_binary(Owner), is_tuple(Address) ->
+    case is_foreign(Address, epmesh_directory:peer(Owner)) of
+        true -> #{container => Address};
+        false -> #{}
+    end;
+container(_Entry) ->
+    #{}.
+
 %% Whether the node is registered with a remote peer (Owner) whose host does not have Address.
-is_foreign(Address, Owner) ->
-    case is_binary(Owner) andalso epmesh_directory:peer(Owner) of
-        {ok, #{self := false} = Peer} -> not epmesh_entry_codec:has_address(Peer, Address);
-        _ -> false
-    end.
+is_foreign(Address, {ok, #{self := false} = Peer}) ->
+    not epmesh_entry_codec:has_address(Peer, Address);
+is_foreign(_Address, _OwnOrUnknown) ->
+    false.
 
 -spec pang(epmesh_causes:cause(), map()) -> no_return().
 pang(Cause, Facts) ->
@@ -199,7 +199,8 @@ explain_unresolved(Node, Host, Family, Reason) ->
 
 %% The host's address in the other family. The mapped form of an IPv4 address does not count.
 other_address(Host, Family) ->
-    case epmesh_resolver:address(Host, hd([inet, inet6] -- [Family]), ms(request)) of
+    [Other] = [inet, inet6] -- [Family],
+    case epmesh_resolver:address(Host, Other, ms(request)) of
         {ok, {0, 0, 0, 0, 0, 16#ffff, _, _}} -> error;
         {ok, Address} -> {ok, Address};
         {error, _} -> error
@@ -225,9 +226,9 @@ ask_epmd(Epmd, Node, Name, Address) ->
 check_type(Name, Address) ->
     Endpoint = {Address, epmesh_connector:epmd_port()},
     IsDirect = epmesh_situation:peer() =/= forwarded,
-    case IsDirect andalso epmesh_epmd_query:node_type(Endpoint, Name) of
-        hidden -> unknown(not_beam, #{});
-        _ -> ok
+    case IsDirect andalso epmesh_epmd_query:node_type(Endpoint, Name) =:= hidden of
+        true -> unknown(not_beam, #{});
+        false -> ok
     end.
 
 check_may_ask(Node) ->
@@ -257,11 +258,13 @@ connect({Address, Port}) ->
 
 %% If the connection goes through the peer, only the peer knows why a node is unreachable.
 check_via(Node) ->
-    case is_carried(Node) andalso epmesh_caller:check(Node) of
-        false -> ok;
-        ok -> ok;
-        {error, Reason} -> pang(via, #{reason => Reason})
+    case is_carried(Node) of
+        true -> check_carrier(epmesh_caller:check(Node));
+        false -> ok
     end.
+
+check_carrier(ok) -> ok;
+check_carrier({error, Reason}) -> pang(via, #{reason => Reason}).
 
 is_carried(Node) ->
     epmesh_situation:peer() =:= forwarded orelse
@@ -283,20 +286,21 @@ try_clear_text(Node, Find) ->
 %% has reached the node, so in that case the node's real port is tested too.
 -spec explain_silence(binary(), map()) -> no_return().
 explain_silence(Node, #{address := Address, port := Port} = At) ->
-    case is_loopback(Address) andalso not is_carried(Node) andalso entry(Node) of
-        #{address := Far, port := Own} when Own =/= Port, is_tuple(Far) ->
-            case connect({Far, Own}) of
-                {error, Reason} when Reason =/= econnrefused ->
-                    pang(port_filtered, #{address => Far, port => Own, reason => Reason});
-                _ ->
-                    pang(no_answer, At)
-            end;
-        _ ->
-            pang(no_answer, At)
-    end.
+    case epmesh_this_host:is_loopback(Address) andalso not is_carried(Node) of
+        true -> check_own_port(entry(Node), Port);
+        false -> ok
+    end,
+    pang(no_answer, At).
 
-is_loopback({127, _, _, _}) -> true;
-is_loopback(Address) -> Address =:= {0, 0, 0, 0, 0, 0, 0, 1}.
+check_own_port(#{address := Far, port := Own}, Dialled) when Own =/= Dialled, is_tuple(Far) ->
+    case connect({Far, Own}) of
+        {error, Reason} when Reason =/= econnrefused ->
+            pang(port_filtered, #{address => Far, port => Own, reason => Reason});
+        _ ->
+            ok
+    end;
+check_own_port(_Entry, _Dialled) ->
+    ok.
 
 -spec explain(epmesh_handshake:result(), binary(), epmesh_handshake:endpoint()) -> no_return().
 explain(Failure, Node, {Address, Port} = Endpoint) ->
@@ -348,9 +352,9 @@ explain_closed(Node, {Address, Port}, At) ->
             {_, _, _, _} -> {inet, other_address(binary_to_list(Host), inet)};
             _ -> {inet6, other_address(binary_to_list(Host), inet6)}
         end,
-    case Other =/= error andalso connect({element(2, Other), Port}) of
-        ok -> pang(address_family, #{own => Family});
-        _ -> pang(port_closed, At)
+    case Other =/= error andalso connect({element(2, Other), Port}) =:= ok of
+        true -> pang(address_family, #{own => Family});
+        false -> pang(port_closed, At)
     end.
 
 %% Checks whether an existing connection is cut. Distribution notices a cut only after net_ticktime,
@@ -369,17 +373,19 @@ check_cable(Node) ->
     end.
 
 first_cut(Node) ->
-    hd([#{rule => Rule} || Rule <- cuts(Node)] ++ [#{}]).
+    case cuts(Node) of
+        [Rule | _] -> #{rule => Rule};
+        [] -> #{}
+    end.
 
 %% Looks for a rule that cuts the two nodes. The test handshake would miss it, because it uses
 %% another node name. Cuts apply only to relayed connections, so not if Port is the node's own.
 check_cuts(Node, Port) ->
     case epmesh_directory:lookup(Node) of
         {ok, #{port := Registered} = Entry} ->
-            IsRelayed = Port =/= Registered orelse epmesh_caller:carries(Entry),
-            case IsRelayed andalso cuts(Node) of
-                [Rule | _] -> pang(cut, #{rule => Rule});
-                _DirectOrUncut -> ok
+            case Port =/= Registered orelse epmesh_caller:carries(Entry) of
+                true -> check_uncut(cuts(Node));
+                false -> ok
             end;
         {error, not_found} ->
             ok;
@@ -388,6 +394,9 @@ check_cuts(Node, Port) ->
             check_via(Node),
             check_no_peer(Reason)
     end.
+
+check_uncut([]) -> ok;
+check_uncut([Rule | _]) -> pang(cut, #{rule => Rule}).
 
 %% The rules that cut this node from another, in either direction.
 cuts(Node) ->

@@ -254,15 +254,14 @@ tls_options(Dist) ->
     end.
 
 configured_tls_options() ->
-    case ets:whereis(ssl_dist_opts) =/= undefined andalso ets:lookup(ssl_dist_opts, client) of
-        [{client, Options}] ->
-            Options;
-        _ ->
-            case init:get_argument(ssl_dist_opt) of
-                {ok, Flags} -> from_flags(lists:append(Flags));
-                error -> []
-            end
+    case {from_options_file(ets:whereis(ssl_dist_opts)), init:get_argument(ssl_dist_opt)} of
+        {[{client, Options}], _} -> Options;
+        {_, {ok, Flags}} -> from_flags(lists:append(Flags));
+        {_, error} -> []
     end.
+
+from_options_file(undefined) -> [];
+from_options_file(Table) -> ets:lookup(Table, client).
 
 from_flags(["client_verify", Value | Rest]) ->
     [{verify, list_to_atom(Value)} | from_flags(Rest)];

@@ -41,7 +41,10 @@ register_starting(Node, Port, Family, Creation) ->
             remote -> register_in_container(Node, Port, Family, epmesh_situation:is_tool());
             _ -> epmesh_registration:register(Node, Port, Family, on_taken())
         end,
-    _ = element(1, Result) =:= ok andalso epmesh_boot:connect(),
+    case Result of
+        {ok, _} -> epmesh_boot:connect();
+        {error, _} -> ok
+    end,
     Result.
 
 %% A new container often starts before the one that it replaces has stopped. So a duplicate name

@@ -23,23 +23,26 @@
 -spec address(epmesh_codec:raw(), Listed :: inet:ip_address(), inet:port_number(), inet | inet6) ->
     inet:ip_address().
 address(Record, Listed, Port, Family) ->
-    case is_loopback(Listed) of
+    case epmesh_this_host:is_loopback(Listed) of
         true -> Listed;
         false -> prefer_loopback(epmesh_entry_codec:node_info(Record), Listed, Port, Family)
     end.
 
 prefer_loopback(Entry, Listed, Port, Family) ->
     Locality = locality(Entry, Listed, Family),
-    MayUseLoopback = Locality =/= remote andalso not is_bound_to_device(),
-    case MayUseLoopback andalso named(Entry, Locality, Port, Family) of
-        {ok, Named} ->
-            case is_loopback(Named) andalso listens(Entry, Locality, Named, Port, ms(probe)) of
-                true -> Named;
-                false -> Listed
-            end;
-        _ ->
-            Listed
+    case Locality =/= remote andalso not is_bound_to_device() of
+        true -> if_loopback(named(Entry, Locality, Port, Family), Entry, Locality, Listed, Port);
+        false -> Listed
     end.
+
+if_loopback({ok, Named}, Entry, Locality, Listed, Port) ->
+    IsLoopback = epmesh_this_host:is_loopback(Named),
+    case IsLoopback andalso listens(Entry, Locality, Named, Port, ms(probe)) of
+        true -> Named;
+        false -> Listed
+    end;
+if_loopback(_Unresolved, _Entry, _Locality, Listed, _Port) ->
+    Listed.
 
 %% The address of the host in the node's name. If DNS does not know this host's own name, Erlang
 %% resolves it to loopback, so a node that listens on all addresses is dialled there at once. That
@@ -108,10 +111,10 @@ listens(#{may_ask := MayAsk, source := Source}, Locality, Address, Port, Timeout
 
 is_linux() -> os:type() =:= {unix, linux}.
 
+%% COMPAT(0.9.0): the epmdless library must also run on that client, which has this function here.
 -spec is_loopback(inet:ip_address()) -> boolean().
-is_loopback({127, _, _, _}) -> true;
-is_loopback({0, 0, 0, 0, 0, 16#ffff, High, _}) -> High bsr 8 =:= 127;
-is_loopback(Address) -> Address =:= {0, 0, 0, 0, 0, 0, 0, 1}.
+is_loopback(Address) ->
+    epmesh_this_host:is_loopback(Address).
 
 %% Finds out whether a port accepts connections. With TCP_QUICKACK off, Linux delays the last ACK of
 %% the TCP handshake for 200 ms. The close resets the connection before that, so the listening
@@ -138,16 +141,21 @@ probe(Address, Port, Timeout) ->
 -spec port(epmesh_codec:raw(), inet:ip_address() | string(), Cached :: inet:port_number()) ->
     inet:port_number().
 port(Record, Address, Cached) ->
-    Outage = epmesh_shared_state:outage(),
-    case Outage =/= undefined andalso epmesh_entry_codec:node_info(Record) of
-        #{node := Node, peer := Peer} when is_binary(Peer) ->
-            case has_epmd(Peer, Outage) andalso ask_epmd(Node, Address) of
-                {port, Port} -> Port;
-                _NoAnswer -> Cached
-            end;
-        _UpToDateOrMapped ->
-            Cached
+    case epmesh_shared_state:outage() of
+        undefined -> Cached;
+        Outage -> port_in_outage(epmesh_entry_codec:node_info(Record), Outage, Address, Cached)
     end.
+
+port_in_outage(#{node := Node, peer := Peer}, Outage, Address, Cached) when is_binary(Peer) ->
+    case has_epmd(Peer, Outage) of
+        true -> port_or(Cached, ask_epmd(Node, Address));
+        false -> Cached
+    end;
+port_in_outage(_Mapping, _Outage, _Address, Cached) ->
+    Cached.
+
+port_or(_Cached, {port, Port}) -> Port;
+port_or(Cached, _NoAnswer) -> Cached.
 
 %% Whether the EPMD port on Peer's host is worth asking. On this host that port belongs to the peer
 %% that is down, unless Erlang's epmd has replaced it.
@@ -161,14 +169,18 @@ beside_mappings(Node) ->
     Mapped = [At || #{source := mapping, address := At} <- epmesh_names:of_host(Host)],
     case lists:usort(Mapped) of
         [Address] when is_tuple(Address) ->
-            %% A firewall may drop the EPMD port, since the mapped nodes do not need it.
-            Ask = fun() -> ask_epmd(Node, Address) end,
-            case not is_loopback(Address) andalso unless_slow(Address, ms(silent_epmd), Ask) of
-                {port, Port} -> {ok, Address, Port};
-                _NoAnswer -> error
-            end;
+            ask_beside(Node, Address, epmesh_this_host:is_loopback(Address));
         _NoneOrSeveral ->
             error
+    end.
+
+ask_beside(_Node, _Address, _IsLoopback = true) ->
+    error;
+%% A firewall may drop the EPMD port, since the mapped nodes do not need it.
+ask_beside(Node, Address, false) ->
+    case unless_slow(Address, ms(silent_epmd), fun() -> ask_epmd(Node, Address) end) of
+        {port, Port} -> {ok, Address, Port};
+        _NoAnswer -> error
     end.
 
 %% Asks for the full name first: a peer then answers with the node's real port, even if it has a

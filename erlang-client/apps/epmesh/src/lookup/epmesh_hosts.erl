@@ -45,7 +45,7 @@ is_mapping_here(_Registration) ->
 
 %% A loopback address in a mapping is usually a tunnel to another host.
 leads_here(Address) ->
-    is_tuple(Address) andalso not epmesh_direct:is_loopback(Address) andalso
+    is_tuple(Address) andalso not epmesh_this_host:is_loopback(Address) andalso
         epmesh_this_host:is_own_address(Address).
 
 %% For a host without a peer that has mappings, lists only the nodes at the mapped addresses. The
@@ -60,7 +60,7 @@ shorts(Nodes) ->
     lists:sort(lists:map(fun short/1, Nodes)).
 
 peer_of(Host, Peers) ->
-    Own = epmesh_text:is_loopback(Host),
+    Own = epmesh_text:means_loopback(Host),
     Known = [P || #{hosts := Hosts, self := Self} = P <- Peers, Own and Self or is_in(Host, Hosts)],
     %% A host that was reinstalled has two peers, one of them dead.
     case [P || #{state := up} = P <- Known] ++ Known of

@@ -1,14 +1,12 @@
-%% Tells distribution which address and port to dial for a node, as erl_epmd otherwise does. A
-%% lookup has three steps, and none calls an earlier one: locate/1 finds the node, way/2 chooses how
-%% to get there, and open/3 turns that into an address. The client's README has the table of
-%% decisions.
-%%
-%% A step gathers a fact only when it needs it. Most facts cost a request, and a request can open
-%% the session with the peer (the epmesh daemon), which changes epmesh_situation:relay/0.
+%% Tells distribution which address and port to dial for a node, as erl_epmd otherwise does.
+%% epmesh_way chooses the way to the node. This module fetches the facts for that choice, and turns
+%% the way into an address.
 -module(epmesh_lookup).
 
 -export([address_please/3, plain_address/3, port_please/3, names/1]).
 -export([reach/2, resolve/2, loopback_host/1]).
+
+-export_type([found/0]).
 
 -import(epmesh_resolver, [within/2]).
 -import(epmesh_times, [ms/1]).
@@ -19,16 +17,6 @@
     {ok, inet:ip_address(), inet:port_number(), Version :: 5..6}
     | {ok, inet:ip_address()}
     | {error, term()}.
-%% neighbour: the node runs in this container, or on this host without a peer.
--type location() ::
-    behind_peer | tunnel | not_running | unlisted
-    | {neighbour, epmesh_names:endpoint()}
-    | {listed, epmesh_codec:node_record()}.
-%% proxy: through epmesh_caller. stream: the same, or else at the relay's own listener. relay: like
-%% stream, but the peer has not opened a listener yet.
--type way() :: {dial, found()} | proxy | relay | {stream, Relay :: found()}.
-%% The node's peer or this one's is restarting. Direct is the address that needs neither.
--type outage() :: {outage, epmesh_route:answer(), Direct :: found()}.
 
 -record(lookup, {
     node :: binary(), host :: host(), family :: inet | inet6, purpose :: connection | diagnosis
@@ -52,24 +40,26 @@ look_up(Name, Host, Family, Purpose) ->
             for_net_kernel(Node, Family);
         {{ok, Node}, false} ->
             Lookup = #lookup{node = Node, host = Host, family = Family, purpose = Purpose},
-            Location = locate(Node),
-            open(after_outage(way(Location, Lookup), Lookup), Location, Lookup)
+            {Way, Listed} = epmesh_way:choose(facts(Lookup)),
+            open(Way, Listed, Lookup)
     end.
 
 %% In OTP 24 and 25, net_kernel first checks that the node may have an address. It must never wait,
 %% so it gets a cached or a dummy one. The process that connects then asks again.
 for_net_kernel(Node, Family) ->
-    IsInMesh = epmesh_situation:peer() =/= forwarded andalso not is_tunnel(Node),
-    case IsInMesh andalso epmesh_directory:cached(Node) of
-        {_, Endpoint, _} ->
-            ByName = by_loopback_name(Node, Endpoint, Family),
-            case {is_loopback(ByName), epmesh_situation:relay()} of
-                {true, _} -> ByName;
-                {false, required} -> {ok, any(Family)};
-                {false, _} -> listed_or_any(Endpoint, Family)
-            end;
-        _ ->
-            {ok, any(Family)}
+    case epmesh_situation:peer() =:= forwarded orelse is_tunnel(Node) of
+        true -> {ok, any(Family)};
+        false -> from_cache(epmesh_names:find(Node), epmesh_situation:relay(), Family)
+    end.
+
+from_cache(undefined, _Relay, Family) ->
+    {ok, any(Family)};
+from_cache({Node, Endpoint, _} = Listed, Relay, Family) ->
+    case on_loopback(Node, Listed, Family) of
+        {ok, {127, _, _, _}, _, _} = Found -> Found;
+        {ok, {0, 0, 0, 0, 0, 0, 0, 1}, _, _} = Found -> Found;
+        _ when Relay =:= required -> {ok, any(Family)};
+        _ -> listed_or_any(Endpoint, Family)
     end.
 
 %% If the listed address is of the other family, the node's host may still have a usable one.
@@ -79,41 +69,52 @@ listed_or_any(Endpoint, Family) ->
         Found -> Found
     end.
 
-%% Step 1: where the node is.
+%% The facts, which epmesh_way describes.
 
--spec locate(Node :: binary()) -> location().
-locate(Node) ->
-    Peer = epmesh_situation:peer(),
-    case Peer =:= forwarded orelse on_this_host(Node, Peer) of
-        true -> behind_peer;
-        elsewhere -> in_mesh(Node, epmesh_directory:cached(Node));
-        Here -> Here
-    end.
+facts(Lookup) ->
+    fun(Fact) -> fact(Fact, Lookup) end.
 
-on_this_host(Node, Peer) ->
-    case is_tunnel(Node) of
-        true -> tunnel;
-        false when Peer =:= remote -> in_container(Node, epmesh_container:find(Node));
-        false -> elsewhere
-    end.
+-spec fact(epmesh_way:fact(), #lookup{}) -> term().
+fact(peer, _Lookup) ->
+    epmesh_situation:peer();
+fact(is_tunnel, #lookup{node = Node}) ->
+    is_tunnel(Node);
+fact(in_container, #lookup{node = Node}) ->
+    case epmesh_container:find(Node) of
+        undefined -> reserved(epmesh_container:is_reserved(Node));
+        Endpoint -> Endpoint
+    end;
+fact({is_relayed, Port}, #lookup{node = Node}) ->
+    epmesh_situation:relay() =:= required andalso not epmesh_situation:is_tool() andalso
+        is_listed_here(Node, Port);
+fact(listing, #lookup{node = Node}) ->
+    case entry(Node) of
+        undefined -> unlisted;
+        Listed -> {Listed, epmesh_situation:relay()}
+    end;
+fact({on_loopback, Listed}, #lookup{node = Node, family = Family}) ->
+    on_loopback(Node, Listed, Family);
+fact(is_carried, #lookup{node = Node}) ->
+    case epmesh_directory:lookup(Node) of
+        {ok, Entry} -> epmesh_caller:carries(Entry);
+        {error, _} -> true
+    end;
+fact({direct, Listed}, #lookup{family = Family}) ->
+    reach(epmesh_network:endpoint(Listed, Family), Family);
+fact({own_addresses, {_, {Address, Port, Version}, Record}}, #lookup{family = Family}) ->
+    Others = maps:get(other_addresses, epmesh_entry_codec:node_info(Record), []),
+    [reach({It, Port, Version}, Family) || It <- [Address | Others], is_tuple(It)];
+fact(Route, #lookup{node = Node, family = Family}) when Route =:= route; Route =:= loopback_route ->
+    epmesh_route:ask(Node, Family);
+fact({reach, Endpoint}, #lookup{family = Family}) ->
+    reach(Endpoint, Family).
 
 %% A remote shell with a fixed port and a loopback target, such as app@127.0.0.1, wants whatever
 %% listens at that port, often a tunnel. It must not reach a local node of the same name instead.
 is_tunnel(Node) -> epmesh_self:dials_fixed_port() andalso loopback_host(Node) =/= error.
 
-in_container(Node, undefined) ->
-    case epmesh_container:is_reserved(Node) of
-        true -> not_running;
-        false -> elsewhere
-    end;
-%% Cuts and delays also apply between two nodes of one container. So they connect through the relay,
-%% provided that the mesh's entry for the name is this container's node.
-in_container(Node, {_, Port, _} = Endpoint) ->
-    MayBeRelayed = epmesh_situation:relay() =:= required andalso not epmesh_situation:is_tool(),
-    case MayBeRelayed andalso is_listed_here(Node, Port) of
-        true -> elsewhere;
-        false -> {neighbour, Endpoint}
-    end.
+reserved(true) -> reserved;
+reserved(false) -> undefined.
 
 is_listed_here(Node, Port) ->
     case {epmesh_session:info(), epmesh_names:info(Node)} of
@@ -123,113 +124,81 @@ is_listed_here(Node, Port) ->
             false
     end.
 
-in_mesh(Node, _Cached = undefined) ->
-    case epmesh_directory:ask(Node, ms(ask)) of
-        {ok, {_, _, _} = Record} -> {listed, Record};
-        _ -> unlisted
-    end;
-in_mesh(_Node, Cached) ->
-    {listed, Cached}.
-
-%% Step 2: how to get there.
-
--spec way(location(), #lookup{}) -> way() | outage().
-way(behind_peer, _Lookup) ->
-    proxy;
-way(tunnel, #lookup{host = Host, family = Family}) ->
-    {dial, resolve(Host, Family)};
-way({neighbour, Endpoint}, #lookup{family = Family}) ->
-    {dial, reach(Endpoint, Family)};
-way(not_running, _Lookup) ->
-    {dial, {error, not_running}};
-way(unlisted, #lookup{node = Node, host = Host, family = Family}) ->
-    {dial, resolve_unlisted(Node, Host, Family)};
-way({listed, {_, Endpoint, _} = Listed}, #lookup{node = Node, family = Family} = Lookup) ->
-    case ask_route(by_loopback_name(Node, Endpoint, Family), Lookup) of
-        {dial, Found} = Way ->
-            case is_loopback(Found) of
-                true -> Way;
-                false -> by_entry(Listed, Lookup)
-            end;
-        StreamOrOutage ->
-            StreamOrOutage
+entry(Node) ->
+    case epmesh_directory:confirmed(Node) of
+        undefined -> answered(epmesh_directory:ask(Node, ms(ask)));
+        Listed -> Listed
     end.
 
-%% A node such as x@localhost that is listed at another address may share this node's loopback. Only
-%% the peer can tell, unless the entry is a mapping.
-by_loopback_name(Node, {Address, Port, Version}, Family) ->
-    case is_loopback(Address) orelse loopback_host(Node) of
-        {ok, Host} ->
-            Found = reach({Host, Port, Version}, Family),
-            case epmesh_names:info(Node) of
+answered({ok, ListedOrUndefined}) -> ListedOrUndefined;
+answered({error, _}) -> undefined.
+
+%% A mapping says where its node is, whatever the node's name is.
+on_loopback(Node, {_, {Address, Port, Version}, Record}, Family) ->
+    case {loopback_host(Node), epmesh_this_host:is_loopback(Address)} of
+        {{ok, Host}, false} ->
+            case epmesh_entry_codec:node_info(Record) of
                 #{source := mapping} -> {error, not_loopback};
-                _ -> Found
+                _ -> reach({Host, Port, Version}, Family)
             end;
         _ ->
             {error, not_loopback}
     end.
 
-is_loopback({ok, Address, _Port, _Version}) -> is_loopback(Address);
-is_loopback({127, _, _, _}) -> true;
-is_loopback(Other) -> Other =:= {0, 0, 0, 0, 0, 0, 0, 1}.
+%% The address to dial.
 
-by_entry(Listed, #lookup{node = Node, family = Family} = Lookup) ->
-    Relay = epmesh_situation:relay(),
-    case Relay =:= required andalso is_carried(Node) of
-        true -> relay;
-        false when Relay =:= none -> {dial, direct(Listed, Family)};
-        false -> by_peers_route(Listed, Lookup)
-    end.
-
-direct(Listed, Family) -> reach(epmesh_network:endpoint(Listed, Family), Family).
-
-%% A route to one of the node's own addresses means a direct connection. This node chooses the
-%% network for that, because it may resolve names differently from its peer.
-by_peers_route({_, {Address, Port, Version}, Record} = Listed, #lookup{family = Family} = Lookup) ->
-    Direct = direct(Listed, Family),
-    Way = ask_route(Direct, Lookup),
-    Others = maps:get(other_addresses, epmesh_entry_codec:node_info(Record), []),
-    Own = [{dial, reach({It, Port, Version}, Family)} || It <- [Address | Others], is_tuple(It)],
-    case lists:member(Way, Own) of
-        true -> {dial, Direct};
-        false -> Way
-    end.
-
-%% Whether a container's connection to Node goes through the peer. It does if the lookup fails.
-is_carried(Node) ->
-    case epmesh_directory:lookup(Node) of
-        {ok, Entry} -> epmesh_caller:carries(Entry);
-        {error, _} -> true
-    end.
-
-ask_route({ok, _, _, _} = Direct, #lookup{node = Node, family = Family}) ->
-    by_route(epmesh_route:ask(Node, Family), Direct, Family);
-ask_route(Error, _Lookup) ->
-    {dial, Error}.
-
-%% `last` is a final attempt at a stream, after the wait for the remote peer has timed out.
-by_route({plain, {Address, Port}}, {ok, _, _, Version}, Family) ->
-    {dial, reach({Address, Port, Version}, Family)};
-by_route({Kind, Listener}, Direct, Family) when Kind =:= stream; Kind =:= last ->
-    {dial, Relay} = by_route({plain, Listener}, Direct, Family),
-    {stream, Relay};
-by_route({outage, _Whose, Route} = Outage, Direct, Family) ->
-    case epmesh_situation:relay() =/= none andalso epmesh_situation:peer() =:= local of
-        true -> {outage, Outage, Direct};
-        false -> by_route(Route, Direct, Family)
+-spec open(epmesh_way:way(), epmesh_codec:node_record() | undefined, #lookup{}) -> found().
+open(by_host_name, _Listed, #lookup{host = Host, family = Family}) ->
+    resolve(Host, Family);
+open(unlisted, _Listed, #lookup{node = Node, host = Host, family = Family}) ->
+    resolve_unlisted(Node, Host, Family);
+open({outage, Outage, Direct}, Listed, Lookup) ->
+    open(epmesh_way:by_route(route_after(Outage, Lookup), Direct, facts(Lookup)), Listed, Lookup);
+%% A route from the peer leads to the relay if its port is not the registered one. Otherwise the
+%% connection is direct, and epmesh_direct may know a better endpoint.
+open({dial, {ok, Address, Port, Version}}, {_, {_, Port, _}, Record}, Lookup) ->
+    ok = epmesh_relay_permission:check(Record, Address),
+    Current = epmesh_direct:port(Record, Address, Port),
+    {ok, epmesh_direct:address(Record, Address, Current, Lookup#lookup.family), Current, Version};
+open({dial, Found}, _Listed, _Lookup) ->
+    Found;
+%% A node without a name cannot identify itself to the peer, which needs that to apply cuts. So it
+%% uses the relay's listener, where the relay reads its host from the handshake.
+open({stream, Relay}, Listed, #lookup{purpose = Purpose} = Lookup) ->
+    MayHaveStream = Purpose =:= connection andalso node() =/= nonode@nohost,
+    case MayHaveStream andalso epmesh_streams_api:have_room() of
+        true -> open(proxy, Listed, Lookup);
+        false -> Relay
     end;
-by_route(direct, Direct, _Family) ->
-    {dial, Direct};
-by_route(none, _Direct, _Family) ->
-    {dial, {error, no_way}}.
+open(relay, Listed, #lookup{node = Node, family = Family} = Lookup) ->
+    case relay_listener(Node, Family, epmesh_streams_api:is_on()) of
+        {ok, _, _, _} = Listener -> Listener;
+        _StreamOrNoListener -> open(proxy, Listed, Lookup)
+    end;
+open(proxy, _Listed, #lookup{node = Node, family = Family}) ->
+    case epmesh_caller:listen(Node, Family) of
+        {ok, Address, Port} -> {ok, Address, Port, version(Node)};
+        Error -> Error
+    end.
 
--spec after_outage(way() | outage(), #lookup{}) -> way().
-after_outage({outage, {outage, _, Route}, Direct}, #lookup{purpose = diagnosis, family = Family}) ->
-    by_route(Route, Direct, Family);
-after_outage({outage, Outage, Direct}, #lookup{node = Node, family = Family}) ->
-    by_route(epmesh_route:await(Node, Family, Outage, fun(Route, _) -> Route end), Direct, Family);
-after_outage(Way, _Lookup) ->
-    Way.
+route_after({outage, _Whose, Route}, #lookup{purpose = diagnosis}) ->
+    Route;
+route_after(Outage, #lookup{node = Node, family = Family}) ->
+    epmesh_route:await(Node, Family, Outage, fun(Route, _HasTime) -> Route end).
+
+relay_listener(_Node, _Family, _HasStreams = true) ->
+    error;
+relay_listener(Node, Family, false) ->
+    case epmesh_relay_listener:find(Node) of
+        {ok, Address, Port} -> reach({Address, Port, version(Node)}, Family);
+        error -> error
+    end.
+
+version(Node) ->
+    case epmesh_names:endpoint(Node) of
+        {_, _, Version} -> Version;
+        undefined -> 6
+    end.
 
 %% A silent name server takes longer than distribution waits. So while the answer is late, the
 %% mappings of the host are tried.
@@ -267,48 +236,6 @@ unlisted(Node, Unresolved, Family) ->
         error -> Unresolved
     end.
 
-%% Step 3: the address to dial.
-
--spec open(way(), location(), #lookup{}) -> found().
-%% A route from the peer leads to the relay if its port is not the registered one. Otherwise the
-%% connection is direct, and epmesh_direct may know a better endpoint.
-open({dial, {ok, Address, Port, Version}}, {listed, {_, {_, Port, _}, Record}}, Lookup) ->
-    ok = epmesh_relay_permission:check(Record, Address),
-    Current = epmesh_direct:port(Record, Address, Port),
-    {ok, epmesh_direct:address(Record, Address, Current, Lookup#lookup.family), Current, Version};
-open({dial, Found}, _Location, _Lookup) ->
-    Found;
-%% A node without a name cannot identify itself to the peer, which needs that to apply cuts. So it
-%% uses the relay's listener, where the relay reads its host from the handshake.
-open({stream, Relay}, Location, #lookup{purpose = Purpose} = Lookup) ->
-    MayHaveStream = Purpose =:= connection andalso node() =/= nonode@nohost,
-    case MayHaveStream andalso epmesh_streams_api:have_room() of
-        true -> open(proxy, Location, Lookup);
-        false -> Relay
-    end;
-open(relay, Location, #lookup{node = Node, family = Family} = Lookup) ->
-    case not epmesh_streams_api:is_on() andalso relay_listener(Node, Family) of
-        {ok, _, _, _} = Listener -> Listener;
-        _StreamOrNoListener -> open(proxy, Location, Lookup)
-    end;
-open(proxy, _Location, #lookup{node = Node, family = Family}) ->
-    case epmesh_caller:listen(Node, Family) of
-        {ok, Address, Port} -> {ok, Address, Port, version(Node)};
-        Error -> Error
-    end.
-
-relay_listener(Node, Family) ->
-    case epmesh_relay_listener:find(Node) of
-        {ok, Address, Port} -> reach({Address, Port, version(Node)}, Family);
-        error -> error
-    end.
-
-version(Node) ->
-    case epmesh_names:endpoint(Node) of
-        {_, _, Version} -> Version;
-        undefined -> 6
-    end.
-
 %% Addresses, and the other callbacks of an epmd module.
 
 %% The host of a name such as x@localhost.
@@ -318,7 +245,7 @@ loopback_host(Node) ->
         <<"localhost">> -> {ok, {127, 0, 0, 1}};
         <<"::1">> -> {ok, {0, 0, 0, 0, 0, 0, 0, 1}};
         Host ->
-            case epmesh_text:is_loopback(Host) of
+            case epmesh_text:means_loopback(Host) of
                 true -> {ok, binary_to_list(Host)};
                 false -> error
             end
@@ -372,7 +299,8 @@ port_please(Name, Host, Timeout) when is_tuple(Host) ->
 port_please(Name, Host, Timeout) ->
     case epmesh_text:full_name(Name, Host) of
         {ok, Node} ->
-            case on_this_host(Node, epmesh_situation:direct_peer()) of
+            Facts = facts(#lookup{node = Node, host = Host, family = inet, purpose = connection}),
+            case epmesh_way:on_this_host(epmesh_situation:direct_peer(), Facts) of
                 tunnel -> plain_port(Name, Host, Timeout);
                 {neighbour, {_, Port, Version}} -> {port, Port, Version};
                 not_running -> noport;
@@ -383,7 +311,7 @@ port_please(Name, Host, Timeout) ->
     end.
 
 port_in_mesh(Node, Name, Host, Timeout) ->
-    case epmesh_directory:cached(Node) of
+    case epmesh_directory:confirmed(Node) of
         {_, {Address, Port, Version}, Record} ->
             {port, epmesh_direct:port(Record, Address, Port), Version};
         undefined ->

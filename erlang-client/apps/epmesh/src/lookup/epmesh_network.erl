@@ -76,18 +76,22 @@ resolve(Host, Family) ->
     end.
 
 resolve(Host, Family, Methods) ->
-    case Methods =:= [native] andalso epmesh_situation:peer() =:= local andalso by_peer(Host) of
+    case by_peer_if(Methods =:= [native] andalso epmesh_situation:peer() =:= local, Host) of
         {[_ | _] = Addresses, _} -> remember(Host, Family, Addresses);
         {[], _} -> epmesh_shared_state:host_addresses(Host, Family);
         _NoAnswer -> by_resolver(Host, Family)
     end.
 
-by_peer(Host) ->
-    IsUp = epmesh_shared_state:outage() =:= undefined,
-    case IsUp andalso epmesh_session:request({resolved_host, Host}, ms(current_port)) of
+by_peer_if(true, Host) -> by_peer(Host, epmesh_shared_state:outage());
+by_peer_if(false, _Host) -> not_asked.
+
+by_peer(Host, _Outage = undefined) ->
+    case epmesh_session:request({resolved_host, Host}, ms(current_port)) of
         {ok, {resolved_host, Addresses, Resolver}} -> {Addresses, Resolver};
         _NoPeer -> {undefined, untried}
-    end.
+    end;
+by_peer(_Host, _Outage) ->
+    {undefined, untried}.
 
 %% If the name server is slow or fails, its last answer counts. A slow query continues in the
 %% background, so that the next connection has its answer.
@@ -110,7 +114,7 @@ by_resolver(Host, Family) ->
 %% Without any answer, the connection could go to the wrong network. So a late query is awaited,
 %% unless there is an earlier answer, or the peer knows that the name server is down.
 late(Query, Host, Family) ->
-    case epmesh_shared_state:host_addresses(Host, Family) =:= [] andalso by_peer(Host) of
+    case by_peer_if(epmesh_shared_state:host_addresses(Host, Family) =:= [], Host) of
         {undefined, answers} ->
             await(Query, infinity);
         {undefined, untried} ->

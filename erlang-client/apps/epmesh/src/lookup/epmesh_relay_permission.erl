@@ -11,10 +11,13 @@
 %% Called when distribution dials a node directly. The check runs in the background.
 -spec check(epmesh_codec:raw(), inet:ip_address()) -> ok.
 check(Record, Address) ->
-    _ =
-        is_member_without_peer() andalso whereis(?MODULE) =:= undefined andalso
-            spawn(?MODULE, run, [epmesh_entry_codec:node_info(Record), Address]),
-    ok.
+    case is_member_without_peer() andalso whereis(?MODULE) =:= undefined of
+        true ->
+            _ = spawn(?MODULE, run, [epmesh_entry_codec:node_info(Record), Address]),
+            ok;
+        false ->
+            ok
+    end.
 
 is_member_without_peer() ->
     epmesh_situation:peer() =:= remote andalso not epmesh_shared_state:may_register() andalso
@@ -36,11 +39,14 @@ run(#{node := Node} = Entry, Address) ->
 is_unreachable_container(#{peer := Owner, may_ask := true, port := Port}, Address) when
     is_binary(Owner)
 ->
-    case epmesh_direct:probe(Address, Port) =/= open andalso epmesh_directory:peer(Owner) of
-        {ok, #{has_relay := true} = Peer} -> not epmesh_entry_codec:has_address(Peer, Address);
-        _ -> false
-    end;
+    epmesh_direct:probe(Address, Port) =/= open andalso
+        is_behind_relay(Address, epmesh_directory:peer(Owner));
 is_unreachable_container(_Entry, _Address) ->
+    false.
+
+is_behind_relay(Address, {ok, #{has_relay := true} = Peer}) ->
+    not epmesh_entry_codec:has_address(Peer, Address);
+is_behind_relay(_Address, _NoRelayOrUnknown) ->
     false.
 
 is_only_reporter() ->

@@ -1,7 +1,7 @@
 %% The entries of the mesh: from this node's table if that has the answer, otherwise from the peer.
 -module(epmesh_directory).
 
--export([names/0, lookup/1, lookup_at_peer/1, cached/1, ask/2, peer/1]).
+-export([names/0, lookup/1, lookup_at_peer/1, confirmed/1, ask/2, peer/1]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -19,7 +19,7 @@ listed({error, _} = Error) -> Error.
 -spec lookup(Node :: binary()) ->
     {ok, epmesh_codec:node_info()} | {error, not_found | epmesh_session:failure()}.
 lookup(Node) ->
-    case cached(Node) of
+    case confirmed(Node) of
         undefined -> found(ask(Node, ms(request)));
         Cached -> found({ok, Cached})
     end.
@@ -28,7 +28,7 @@ lookup(Node) ->
 -spec lookup_at_peer(Node :: binary()) ->
     {ok, epmesh_codec:node_info()} | {error, not_found | epmesh_session:failure()}.
 lookup_at_peer(Node) ->
-    case cached(Node) of
+    case confirmed(Node) of
         undefined -> found(epmesh_session:request({lookup, Node}, ms(request)));
         Cached -> found({ok, Cached})
     end.
@@ -40,15 +40,18 @@ found({error, _} = Error) -> Error.
 %% The cached entry for a node. If the cache has missed updates, a mapping may have been replaced or
 %% removed while its old target still answers. So such a mapping is first confirmed with the peer.
 %% That is skipped if the peer hangs, and in net_kernel, which does not connect and must not block.
--spec cached(Node :: binary()) -> epmesh_codec:node_record() | undefined.
-cached(Node) ->
-    NeedsNoCheck =
+-spec confirmed(Node :: binary()) -> epmesh_codec:node_record() | undefined.
+confirmed(Node) ->
+    IsTrusted =
         epmesh_watch:is_current(Node) orelse self() =:= whereis(net_kernel) orelse
             not epmesh_session:is_responsive(),
-    case NeedsNoCheck orelse epmesh_names:info(Node) of
-        #{source := mapping} -> confirm_mapping(Node);
-        _ -> confirm_orphan(epmesh_names:find(Node))
+    case not IsTrusted andalso is_mapping(epmesh_names:info(Node)) of
+        true -> confirm_mapping(Node);
+        false -> confirm_orphan(epmesh_names:find(Node))
     end.
+
+is_mapping(#{source := mapping}) -> true;
+is_mapping(_Entry) -> false.
 
 %% A peer that is cut off from the mesh keeps the other hosts' entries, and misses their restarts.
 confirm_orphan(undefined) ->
@@ -84,6 +87,10 @@ ask(Node, Timeout) ->
 -spec peer(Id :: binary()) -> {ok, epmesh_codec:peer()} | error.
 peer(Id) ->
     case epmesh_session:request(peers, ms(request)) of
-        {ok, Peers} -> hd([{ok, Peer} || #{id := Its} = Peer <- Peers, Its =:= Id] ++ [error]);
+        {ok, Peers} -> find_peer(Id, Peers);
         {error, _} -> error
     end.
+
+find_peer(Id, [#{id := Id} = Peer | _]) -> {ok, Peer};
+find_peer(Id, [_ | Others]) -> find_peer(Id, Others);
+find_peer(_Id, []) -> error.

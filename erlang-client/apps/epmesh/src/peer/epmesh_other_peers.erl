@@ -49,10 +49,13 @@ add_names(Entries) ->
     end.
 
 names_if_apart(Peer, Reached) ->
-    case is_apart(ask(Peer, peers), Reached) andalso ask(Peer, names) of
-        {ok, Records} -> {names, [epmesh_entry_codec:node_info(It) || {_, _, It} <- Records]};
-        _SameOrSilent -> {names, []}
+    case is_apart(ask(Peer, peers), Reached) of
+        true -> {names, entries(ask(Peer, names))};
+        false -> {names, []}
     end.
+
+entries({ok, Records}) -> [epmesh_entry_codec:node_info(It) || {_, _, It} <- Records];
+entries(_Silent) -> [].
 
 await_names(Monitor) ->
     receive

@@ -77,7 +77,7 @@ runs_with_another_host(Node) ->
 -spec is_private_name(binary()) -> boolean().
 is_private_name(Node) ->
     epmesh_situation:peer() =:= remote andalso
-        epmesh_text:is_loopback(lists:last(binary:split(Node, <<"@">>))).
+        epmesh_text:means_loopback(lists:last(binary:split(Node, <<"@">>))).
 
 %% Lists the container's nodes. If no epmd listens, there are none, because the first node would
 %% have started one.

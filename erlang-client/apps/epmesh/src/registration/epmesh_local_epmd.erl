@@ -110,11 +110,11 @@ accept_later(Listener) ->
     ok.
 
 admit(Socket, Clients) ->
-    case is_local(Socket) andalso inet:setopts(Socket, [{packet, 2}, {active, once}]) of
-        ok ->
+    case is_local(Socket) andalso inet:setopts(Socket, [{packet, 2}, {active, once}]) =:= ok of
+        true ->
             _ = erlang:send_after(ms(local_request), self(), {too_late, Socket}),
             Clients#{Socket => asking};
-        _ ->
+        false ->
             close(Socket, Clients)
     end.
 
@@ -148,12 +148,12 @@ answer(_Unknown, Socket, Clients) ->
 %% registered until the connection closes.
 register_node(<<_:32, Highest:16, _:16, N:16, Name:N/binary, _/bits>> = Node, Socket, Clients) ->
     IsFree = not lists:keymember(Name, 1, maps:values(Clients)),
-    case IsFree andalso inet:setopts(Socket, [{active, once}]) of
-        ok ->
+    case IsFree andalso inet:setopts(Socket, [{active, once}]) =:= ok of
+        true ->
             %% If sending fails, tcp_closed or tcp_error follows.
             _ = gen_tcp:send(Socket, alive_response(0, Highest)),
             Clients#{Socket := {Name, Node}};
-        _ ->
+        false ->
             reply(alive_response(1, Highest), Socket, Clients)
     end;
 register_node(_Malformed, Socket, Clients) ->

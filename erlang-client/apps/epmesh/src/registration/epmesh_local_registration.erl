@@ -89,10 +89,10 @@ attempt(#{node := Node, port := Port}, MayServe, State) ->
         {ok, Socket} ->
             Own = #{node => Node, port => Port, highest => 6, lowest => 5},
             _ = gen_tcp:send(Socket, epmesh_alive:request(Own, epmesh_container:extra(Node))),
-            case is_granted(Socket, <<>>) andalso inet:setopts(Socket, [{active, true}]) of
-                ok ->
+            case is_granted(Socket, <<>>) andalso inet:setopts(Socket, [{active, true}]) =:= ok of
+                true ->
                     #state{socket = Socket, had_erlangs_epmd = epmesh_container:has_erlangs_epmd()};
-                _ ->
+                false ->
                     ok = gen_tcp:close(Socket),
                     retry_after(ms(register_again), State)
             end;

@@ -96,7 +96,10 @@ check(#{node := Node} = Listener) ->
     #{registered := Registered} = epmesh_registration:info(),
     Now = next_status(Registered, epmesh_session:info(), Node, Before),
     ok = epmesh_shared_state:set_name_status({Listener, Now}),
-    _ = Now =:= Before orelse epmesh_situation:is_tool() orelse report(Before, Now, Node),
+    case Now =:= Before orelse epmesh_situation:is_tool() of
+        true -> ok;
+        false -> report(Before, Now, Node)
+    end,
     holds_name(Now).
 
 holds_name({published, _}) -> true;
@@ -106,7 +109,7 @@ holds_name(Status) -> Status =:= member.
 next_status(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
     %% Ask the peer directly, because the cached names may date from before the outage.
     IsInformed = epmesh_session:has_joined() orelse now_ms() - Since >= ms(doubt),
-    case IsInformed andalso epmesh_session:request({lookup, Node}, ms(name_check)) of
+    case request_if(IsInformed, {lookup, Node}, ms(name_check)) of
         {ok, {_, _, Record}} -> by_winner({ok, epmesh_entry_codec:node_info(Record)}, Peer, Before);
         {ok, undefined} -> without_winner(Node, Before);
         _ -> Before
@@ -170,11 +173,14 @@ by_peers_check(Endpoint, {mapped, Endpoint, CheckedAt} = Before) ->
     end;
 by_peers_check(Endpoint, Before) ->
     Request = {check_mapping, epmesh_self:name(), erlang:system_info(creation)},
-    case is_alive() andalso epmesh_session:request(Request, ms(request)) of
-        false -> Before;
+    case request_if(is_alive(), Request, ms(request)) of
+        not_asked -> Before;
         {ok, {leads_here, true}} -> {published, Endpoint};
         _ElsewhereOrUnknown -> {mapped, Endpoint, now_ms()}
     end.
+
+request_if(true, Request, Timeout) -> epmesh_session:request(Request, Timeout);
+request_if(false, _Request, _Timeout) -> not_asked.
 
 %% While the peer is down, a node that depends on its relay is unreachable, so another node may take
 %% over the name.
@@ -259,16 +265,18 @@ report(_, {refused, Code, Text}, _Node) ->
 
 report_unreachable(Node) ->
     Interface = application:get_env(kernel, inet_dist_use_interface, any),
-    epmesh_situation:peer() =:= remote andalso is_loopback(Interface) andalso
-        logger:warning(
-            "epmesh: ~ts listens only on its container's loopback, so other nodes cannot connect "
-            "to it, and global may disconnect them from each other. Remove "
-            "inet_dist_use_interface from its settings.",
-            [Node]
-        ).
-
-is_loopback({127, _, _, _}) -> true;
-is_loopback(Interface) -> Interface =:= loopback orelse Interface =:= {0, 0, 0, 0, 0, 0, 0, 1}.
+    IsLoopback = Interface =:= loopback orelse epmesh_this_host:is_loopback(Interface),
+    case IsLoopback andalso epmesh_situation:peer() =:= remote of
+        true ->
+            logger:warning(
+                "epmesh: ~ts listens only on its container's loopback, so other nodes cannot "
+                "connect to it, and global may disconnect them from each other. Remove "
+                "inet_dist_use_interface from its settings.",
+                [Node]
+            );
+        false ->
+            ok
+    end.
 
 remedy(not_allowed) ->
     "Add this node's network to the peer's setting register-allow. A node with a fixed port needs "

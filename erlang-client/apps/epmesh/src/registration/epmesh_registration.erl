@@ -257,7 +257,10 @@ epmd_reply(more, Socket, Received, Timer, State) ->
     State#state{phase = {sent, Socket, Received, Timer}};
 epmd_reply({ok, Creation}, Socket, _, Timer, State) ->
     _ = erlang:cancel_timer(Timer),
-    _ = may_be_a_peer(State) andalso epmesh_session:retry(),
+    case may_be_a_peer(State) of
+        true -> epmesh_session:retry();
+        false -> ok
+    end,
     replace(succeeded(starting_with(Creation, State), {epmd, Socket}, Creation, State));
 epmd_reply(Refusal, Socket, _, Timer, State) ->
     _ = erlang:cancel_timer(Timer),

@@ -173,9 +173,12 @@ progress(Read, Held, #state{near = Near, choice = Choice, stream = Stream, ends 
         is_broken => epmesh_cable_choice:status(Choice) =:= broken orelse is_resuming(Stream),
         peer => other_peer(Ends),
         awaits_caller => awaits_caller(State),
-        stream => hd([{Ends, State#state.key} || Ends =/= undefined] ++ [none]),
+        stream => identity(State),
         round_trip => round_trip(State)
     }.
+
+identity(#state{ends = undefined}) -> none;
+identity(#state{ends = Ends, key = Key}) -> {Ends, Key}.
 
 awaits_caller(#state{ends = #{role := target}, choice = Choice, stream = Stream}) ->
     epmesh_stream:is_quiet(Stream) andalso epmesh_cable_choice:status(Choice) =:= silent;
@@ -255,7 +258,10 @@ handle_info(_, State) ->
 terminate(Reason, #state{near = Near, far = Far, choice = Choice}) ->
     Replaced = [{Port, 0} || Port <- epmesh_cable_choice:cables(Choice)],
     lists:foreach(fun epmesh_socket:close/1, [Near, Far | Replaced]),
-    _ = Reason =:= normal orelse logger:error("epmesh: a connection crashed: ~0tP", [Reason, 12]),
+    case Reason of
+        normal -> ok;
+        _ -> logger:error("epmesh: a connection crashed: ~0tP", [Reason, 12])
+    end,
     epmesh_restarter:exit_quietly(Reason).
 
 next(#state{mode = draining, near = none, far = none} = State) -> {stop, normal, State};
@@ -309,7 +315,10 @@ output({Bytes, Stream}, #state{far = Far} = State) ->
     ok = epmesh_socket:write(Far, Bytes),
     %% The relay does not parse the stream, so only a TCP shutdown tells it that the connection has
     %% ended. The relay needs to know that while it blocks the traffic for a test.
-    _ = epmesh_stream:phase(Stream) =:= finished andalso epmesh_socket:shutdown(Far),
+    case epmesh_stream:phase(Stream) of
+        finished -> epmesh_socket:shutdown(Far);
+        _ -> ok
+    end,
     State#state{stream = Stream}.
 
 ping(#state{mode = streaming, stream = Before} = State) ->
@@ -375,8 +384,10 @@ grow(Read, #state{demand = Demand, window = Window, stream = Stream} = State) ->
 %% Shrinks an idle window, and forces a garbage collection at each tick. A process that allocates
 %% little is rarely collected, and would keep the binaries of a burst.
 shrink(#state{demand = Demand, has_loan = HasLoan} = State) ->
-    IsStalled = HasLoan andalso is_waiting(State),
-    _ = IsStalled orelse garbage_collect(),
+    case HasLoan andalso is_waiting(State) of
+        true -> ok;
+        false -> garbage_collect()
+    end,
     case Demand of
         none when HasLoan -> borrow(less, State);
         none -> State;
@@ -472,7 +483,10 @@ take_action(ack, State) ->
 take_action(ping, State) ->
     ping_if_due(probe, State);
 take_action(late, #state{ends = Ends} = State) ->
-    _ = epmesh_round_trip:is_fast(round_trip(State)) andalso epmesh_streams_api:late(Ends),
+    case epmesh_round_trip:is_fast(round_trip(State)) of
+        true -> epmesh_streams_api:late(Ends);
+        false -> ok
+    end,
     State;
 take_action({Event, IsHeard}, #state{far = Far} = State) ->
     %% While flow control has paused reading, bytes may be waiting in the cable.

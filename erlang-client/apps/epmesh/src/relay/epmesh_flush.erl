@@ -26,14 +26,17 @@
 watch(Carrier) ->
     case whereis(kernel_safe_sup) of
         undefined ->
-            _ = spawn(fun() -> await_kernel() andalso add_carrier(Carrier) end),
+            _ = spawn(fun() -> add_after_kernel(Carrier) end),
             ok;
         _ ->
             add_carrier(Carrier)
     end.
 
-await_kernel() ->
-    unless_stopping(fun() -> supervisor:count_children(kernel_sup) end).
+add_after_kernel(Carrier) ->
+    case unless_stopping(fun() -> supervisor:count_children(kernel_sup) end) of
+        true -> add_carrier(Carrier);
+        false -> ok
+    end.
 
 add_carrier(Carrier) ->
     Child = #{
@@ -44,7 +47,10 @@ add_carrier(Carrier) ->
     },
     %% The result is ignored, because another carrier may have started the server first.
     Start = fun() -> supervisor:start_child(kernel_safe_sup, Child) end,
-    _ = is_pid(whereis(?MODULE)) orelse unless_stopping(Start),
+    case whereis(?MODULE) of
+        undefined -> unless_stopping(Start);
+        _Running -> true
+    end,
     gen_server:cast(?MODULE, {watch, Carrier}).
 
 unless_stopping(CallOfSupervisor) ->
@@ -69,11 +75,14 @@ hook(Polls) ->
         true ->
             add_hook(fun ?MODULE:at_exit/1);
         false ->
-            _ =
-                may_start_elixir(Polls) andalso
-                    erlang:send_after(ms(flush_poll), self(), {hook, Polls}),
-            ok
+            hook_later(may_start_elixir(Polls), Polls)
     end.
+
+hook_later(_MayStartElixir = true, Polls) ->
+    _ = erlang:send_after(ms(flush_poll), self(), {hook, Polls}),
+    ok;
+hook_later(false, _Polls) ->
+    ok.
 
 may_start_elixir(?ELIXIR_POLLS) -> is_booting() andalso code:which(elixir) =/= non_existing;
 may_start_elixir(Polls) -> Polls > 0 andalso is_booting().
@@ -168,11 +177,13 @@ awaits_restart(Peer, WaitedMs) ->
             not (epmesh_shared_state:stop_reason() =:= left orelse has_left(Peer))).
 
 %% Whether the other node's peer has left the mesh.
-has_left(Peer) ->
-    case is_binary(Peer) andalso epmesh_directory:peer(Peer) of
+has_left(Peer) when is_binary(Peer) ->
+    case epmesh_directory:peer(Peer) of
         {ok, #{state := State}} -> State =:= left;
-        _ -> false
-    end.
+        error -> false
+    end;
+has_left(_Unknown) ->
+    false.
 
 %% During a shutdown of the host, the relay will not come back. systemd and sysvinit create
 %% /run/nologin when a shutdown begins. A container cannot see that file, and relies on its peer.

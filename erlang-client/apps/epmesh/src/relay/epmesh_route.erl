@@ -53,7 +53,10 @@ choose({outage, Whose, Route}, Node, Family, Take, HasTime) ->
     Peer = peer(Whose, Node),
     case HasTime andalso epmesh_streams_api:awaits(Peer) of
         true ->
-            _ = Whose =:= own andalso epmesh_session:check_soon(),
+            case Whose of
+                own -> epmesh_session:check_soon();
+                target -> ok
+            end,
             again;
         false ->
             ok = epmesh_streams_api:give_up(Peer),
@@ -68,17 +71,22 @@ without(own, direct, Node, _Family) ->
         false -> direct
     end;
 without(target, Route, Node, Family) ->
-    %% Ask with this node's name, because the peer allows a direct connection only if it can check
-    %% that no rule cuts the two nodes.
-    Request = {route, Node, Family},
-    case epmesh_streams_api:is_on() andalso epmesh_exchange:ask_as_node(Request, ms(ask)) of
-        {ok, {outage, direct, _}} -> direct;
-        {ok, {outage, relay, Address}} -> {last, Address};
-        {ok, {stream_route, Address}} -> {last, Address};
-        _ -> Route
+    case epmesh_streams_api:is_on() of
+        true -> last_route(Route, Node, Family);
+        false -> Route
     end;
 without(own, Route, _Node, _Family) ->
     Route.
+
+%% Asks with this node's name, because the peer allows a direct connection only if it can check that
+%% no rule cuts the two nodes.
+last_route(Otherwise, Node, Family) ->
+    case epmesh_exchange:ask_as_node({route, Node, Family}, ms(ask)) of
+        {ok, {outage, direct, _}} -> direct;
+        {ok, {outage, relay, Address}} -> {last, Address};
+        {ok, {stream_route, Address}} -> {last, Address};
+        _ -> Otherwise
+    end.
 
 %% Keeps waiting after an outage, because a restarted peer may not have either node's registration
 %% yet. If no outage was reported, a target that is no longer listed has stopped.

@@ -43,7 +43,10 @@ start_link() ->
 init([]) ->
     ok = epmesh_streams_api:check_setting(),
     %% After a restart of this server, renew the session so that the peer learns the new port.
-    _ = epmesh_shared_state:stream_address() =:= undefined orelse epmesh_session:reconnect(),
+    case epmesh_shared_state:stream_address() of
+        undefined -> ok;
+        _ -> epmesh_session:reconnect()
+    end,
     {ok, #state{}}.
 
 handle_call({listen, Address}, _From, State) ->
@@ -94,7 +97,7 @@ handle_cast({rejoin, Pid, Key}, State) ->
 handle_cast({leave, Pid}, State) ->
     {noreply, remove(Pid, State)};
 handle_cast({borrow, Pid, Wanted, Held}, #state{loans = Before} = State) ->
-    _ = is_map_key(Pid, Before) orelse erlang:monitor(process, Pid),
+    ok = monitor_if_new(Pid, Before),
     {Window, Loans} = epmesh_budget:lend(Pid, Wanted, Held, Before),
     Pid ! {window, Window},
     {noreply, State#state{loans = Loans}};
@@ -147,8 +150,14 @@ terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
 
 add(Pid, Key, #state{streams = All, handshakes = Handshakes} = State) ->
-    _ = is_map_key(Pid, All) orelse erlang:monitor(process, Pid),
+    ok = monitor_if_new(Pid, All),
     State#state{streams = All#{Pid => Key}, handshakes = lists:delete(Pid, Handshakes)}.
+
+monitor_if_new(Pid, Known) when is_map_key(Pid, Known) ->
+    ok;
+monitor_if_new(Pid, _Known) ->
+    _ = erlang:monitor(process, Pid),
+    ok.
 
 remove(Pid, #state{streams = All, handshakes = Handshakes} = State) ->
     Without = State#state{
@@ -181,9 +190,12 @@ is_registered(Node) ->
 step(Event, #state{schedule = Before, timer = Timer} = State) ->
     Now = erlang:monotonic_time(millisecond),
     {Effects, Schedule} = epmesh_redial_schedule:step(Event, Now, Before),
-    _ = is_reference(Timer) andalso erlang:cancel_timer(Timer),
+    ok = cancel(Timer),
     Wake = wake_at(epmesh_redial_schedule:deadline(Schedule)),
     lists:foldl(fun execute/2, State#state{schedule = Schedule, timer = Wake}, Effects).
+
+cancel(undefined) -> ok;
+cancel(Timer) -> erlang:cancel_timer(Timer, [{info, false}]).
 
 wake_at(infinity) -> undefined;
 wake_at(Ms) -> erlang:start_timer(Ms, self(), wake, [{abs, true}]).

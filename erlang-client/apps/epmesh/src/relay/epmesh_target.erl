@@ -27,7 +27,10 @@ step(accept, Listener) ->
 step({serve, Ticket}, {ok, Far}) ->
     ok = epmesh_streams_api:accepted(),
     Mode = mode(gen_tcp:recv(Far, ?GREETING_BYTES, ms(greeting)), Ticket),
-    _ = Mode =:= false orelse epmesh_streams_api:reached(),
+    case Mode of
+        false -> ok;
+        _ -> epmesh_streams_api:reached()
+    end,
     serve(Mode, Far);
 step({serve, _Ticket}, {error, _}) ->
     ok.
@@ -95,11 +98,13 @@ open(_Near, _Far, error) ->
 %% The address and port at which distribution listens. The address matters, because the same port at
 %% another address may belong to another program.
 bound() ->
-    Kernel = whereis(net_kernel),
-    case is_pid(Kernel) andalso {epmesh_self:listener(), process_info(Kernel, links)} of
+    case {epmesh_self:listener(), links(whereis(net_kernel))} of
         {#{port := Port}, {links, Links}} -> listening(Port, Links);
         _ -> false
     end.
+
+links(undefined) -> undefined;
+links(Kernel) -> process_info(Kernel, links).
 
 %% Finds the listening socket with this port among Links. Accepted sockets are skipped: they have
 %% the same local port, but not necessarily the address that the listener is bound to.
@@ -109,11 +114,13 @@ listening(Port, Links) ->
     Names = [inet:sockname(Link) || Link <- Links, is_listening(Link)],
     lists:keyfind(Port, 2, [Name || {ok, Name} <- Names]).
 
-is_listening(Link) ->
-    case is_port(Link) andalso prim_inet:getstatus(Link) of
+is_listening(Link) when is_port(Link) ->
+    case prim_inet:getstatus(Link) of
         {ok, States} -> lists:member(listen, States);
         _ -> false
-    end.
+    end;
+is_listening(_Process) ->
+    false.
 
 %% Connects to distribution, which will see a local source address instead of the relay's. That is
 %% harmless if the relay is on this host. Otherwise it must not bypass an access check.
@@ -144,9 +151,11 @@ is_clear_text() ->
     lists:member(init:get_argument(proto_dist), Known).
 
 %% Whether Relay is in the subnet of a local interface, as the kernel's check_ip requires.
-is_in_own_network(Relay) ->
+is_in_own_network({_, _, _, _} = Relay) ->
     Has = fun({Own, _, Mask}) -> inet_tcp:mask(Mask, Own) =:= inet_tcp:mask(Mask, Relay) end,
-    case tuple_size(Relay) =:= 4 andalso inet:getif() of
+    case inet:getif() of
         {ok, Interfaces} -> lists:any(Has, Interfaces);
         _ -> false
-    end.
+    end;
+is_in_own_network(_Ipv6) ->
+    false.

@@ -105,10 +105,13 @@ answered(failed, _Now, W) -> W.
 %% Requests are repeated, because a cut may begin during the wait.
 ask(Now, #wait{asked_at = At, other = Other} = W) ->
     IsOpen = Other =/= notified andalso Other =/= cut,
-    case IsOpen andalso (At =:= never orelse is_half_over(At, Now)) andalso requests(Now, W) of
-        [_ | _] = Requests -> {Requests, W#wait{asked_at = Now}};
-        _ -> {[], W}
+    case IsOpen andalso (At =:= never orelse is_half_over(At, Now)) of
+        true -> asked(requests(Now, W), Now, W);
+        false -> {[], W}
     end.
+
+asked([], _Now, W) -> {[], W};
+asked(Requests, Now, W) -> {Requests, W#wait{asked_at = Now}}.
 
 %% The caller of an idle stream may not probe it for a long time, so this node asks it to do so now.
 %% In case that request cannot arrive, this node also checks that the caller's peer is reachable. On
