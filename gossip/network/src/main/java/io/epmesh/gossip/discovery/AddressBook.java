@@ -4,9 +4,8 @@ import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.transport.Destination;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,100 +15,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Records where peers listen, and decides at which addresses to look for more peers. It does no
-/// I/O, so the simulator runs it too. Thread-safe: its monitor guards all fields.
-///
-/// An address is *unoccupied* while no living member listens there. Such addresses are retried
-/// periodically. That joins a mesh, heals a partition of any length, and finds a host that was
-/// reinstalled. Each source of addresses (a seed list, a DNS name and so on) has its own budget of
-/// attempts in each round, which is one call of [#dueAddresses]. So a source full of dead entries
-/// delays no other source.
-///
-/// In a large mesh, the search for a lost member is left to the peers that were sending to it. The
-/// host of a peer that is only paused accepts every connection, and the peer has to answer all
-/// those handshakes when it resumes. Partitions still heal, because every partition separates some
-/// peers that were neighbours.
+/// Records where peers listen, and where others were met or may be found. [RetrySchedule] decides
+/// when to try those addresses. Neither does I/O, so the simulator runs them too. Thread-safe: the
+/// book's monitor guards all fields, and the schedule.
 public final class AddressBook {
     public static final int MAX_PER_SOURCE = 256;
     static final int MAX_MET = 1_024;
-
-    /// How many addresses of the most recently lost members are retried forever, like seeds. The
-    /// addresses of other lost members are retried rarely and only for a week, since a fleet of
-    /// containers leaves thousands behind.
-    static final int RETRIED_FOREVER = 6;
-
-    private static final long FORGET_AFTER = TimeUnit.DAYS.toNanos(7);
-    private static final long MIN_PAUSE = TimeUnit.MILLISECONDS.toNanos(400);
-    private static final long MAX_PAUSE = TimeUnit.SECONDS.toNanos(6);
-    private static final long RARE_PAUSE = TimeUnit.SECONDS.toNanos(60);
-
-    /// The backoff between attempts is the time that the address has been unoccupied, divided by
-    /// this number.
-    private static final int PAUSE_SHARE = 8;
-
-    /// A whole mesh tries the address of a lost member about as often as this many peers would.
-    private static final int SEARCHERS = 8;
-
-    /// How long the book remembers that a message was sent to an address. Within this time a peer
-    /// sends to each of its neighbours, including suspects until they are declared dead.
-    private static final long RECENT = TimeUnit.SECONDS.toNanos(30);
-
-    /// In each round a source gets one attempt, plus one for each group of this many retries that
-    /// are due.
-    private static final int DUE_PER_ATTEMPT = 3;
-
-    private static final int MAX_ATTEMPTS = 3;
-
-    /// A seed may have two possible ports. The less likely port is tried as well on every third
-    /// attempt. Alternating between the ports would double the time that a partition needs to heal.
-    private static final int ATTEMPTS_PER_ALTERNATIVE = 3;
-
-    /// This peer's relation to the member that listened at an address that is now unoccupied.
-    private enum Role {
-        /// This peer was sending to the member when the member was lost. Only a few peers have this
-        /// role.
-        NEIGHBOUR,
-
-        /// This peer saw the member go down but was not sending to it, so it can leave the search
-        /// to the member's neighbours.
-        BYSTANDER,
-
-        /// This peer did not see a member go down at the address. It cannot leave the search to the
-        /// peers that did, since they may have stopped.
-        UNRELATED
-    }
-
-    private static final class Search {
-        final InetSocketAddress address;
-        final Role role;
-
-        /// The minimum pause between attempts in a large mesh, before it is multiplied by [#share].
-        /// Zero unless this peer is a bystander.
-        final long bystanderPause;
-
-        final long since;
-        long due;
-        long attempts;
-
-        /// When the address was last tried, or became unoccupied.
-        long triedAt;
-
-        Search(InetSocketAddress address, Role role, long bystanderPause, long since, long due) {
-            this.address = address;
-            this.role = role;
-            this.bystanderPause = bystanderPause;
-            this.since = since;
-            this.due = due;
-            this.triedAt = since;
-        }
-    }
 
     /// Up to two incarnations of one peer, as exist after its host was cloned. The newest is
     /// current, unless it has been silent while an older incarnation still sends: a clone may have
@@ -121,7 +37,8 @@ public final class AddressBook {
             if (destination.incarnation() == current.incarnation()) {
                 return new Incarnations(destination, now, other);
             }
-            return destination.incarnation() > current.incarnation() || now - heardAt > MAX_PAUSE
+            return destination.incarnation() > current.incarnation()
+                            || now - heardAt > RetrySchedule.MAX_PAUSE
                     ? new Incarnations(destination, now, current)
                     : new Incarnations(current, heardAt, destination);
         }
@@ -129,9 +46,7 @@ public final class AddressBook {
 
     private final PeerId self;
     private final LongSupplier nanoTime;
-    private final RandomGenerator random;
     private final Map<PeerId, Incarnations> peers = new LinkedHashMap<>(); // oldest first
-    private final Map<String, List<InetSocketAddress>> sources = new LinkedHashMap<>();
 
     /// The addresses where peers were met. The peer at the last one was alive most recently.
     private final SequencedSet<InetSocketAddress> met = new LinkedHashSet<>();
@@ -139,11 +54,7 @@ public final class AddressBook {
     /// For each known peer that has left the mesh, the incarnation that left.
     private final Map<PeerId, Long> departed = new HashMap<>();
 
-    private Map<InetSocketAddress, Search> searches = new HashMap<>();
-    private final Map<InetSocketAddress, InetSocketAddress> alternatives = new HashMap<>();
-    private final Map<InetSocketAddress, Long> sentAt = new HashMap<>();
-    private Set<InetSocketAddress> occupiedLastRound = Set.of();
-    private Set<InetSocketAddress> withOtherKey = Set.of();
+    private final RetrySchedule retries;
     private Set<PeerId> living = Set.of();
     private @Nullable InetSocketAddress own;
 
@@ -155,7 +66,9 @@ public final class AddressBook {
     public AddressBook(PeerId self, LongSupplier nanoTime, RandomGenerator random) {
         this.self = self;
         this.nanoTime = nanoTime;
-        this.random = random;
+        this.retries =
+                new RetrySchedule(
+                        Collections.unmodifiableSet(met), met::remove, () -> living.size(), random);
     }
 
     /// Sets this peer's own address, which is never tried.
@@ -237,7 +150,7 @@ public final class AddressBook {
     /// key. While this peer is not alone, those without a known member are retried rarely and only
     /// for a week.
     synchronized void refusedKey(Set<InetSocketAddress> addresses) {
-        withOtherKey = Set.copyOf(addresses.stream().filter(it -> !hasMemberAt(it)).toList());
+        retries.refusedKey(addresses.stream().filter(it -> !hasMemberAt(it)).toList());
         forgetUnlessMember(
                 departed.keySet().stream()
                         .flatMap(peer -> find(peer).stream())
@@ -285,10 +198,10 @@ public final class AddressBook {
     }
 
     /// Returns where a peer's current incarnation listens, and records that a message is being sent
-    /// there. See `Role.NEIGHBOUR`.
+    /// there. The schedule leaves the search for a lost peer to those that were sending to it.
     public synchronized Optional<Destination> findForSending(PeerId peer) {
         Optional<Destination> destination = find(peer);
-        destination.ifPresent(it -> sentAt.put(it.listens(), nanoTime.getAsLong()));
+        destination.ifPresent(it -> retries.sent(it.listens(), nanoTime.getAsLong()));
         return destination;
     }
 
@@ -324,17 +237,13 @@ public final class AddressBook {
     ///
     /// @param addresses the most promising first; only the first 256 unoccupied ones are tried
     public synchronized void offer(String source, List<InetSocketAddress> addresses) {
-        sources.put(source, List.copyOf(addresses));
+        retries.offer(source, addresses);
     }
 
     /// Sets each seed's alternative address: the same host at another port. If a member listens at
     /// either address, neither is tried.
     synchronized void alternatives(Map<InetSocketAddress, InetSocketAddress> bySeed) {
-        alternatives.clear();
-        bySeed.forEach((seed, other) -> {
-            alternatives.put(seed, other);
-            alternatives.put(other, seed);
-        });
+        retries.alternatives(bySeed);
     }
 
     /// Adds addresses where this peer met others before it restarted.
@@ -354,158 +263,7 @@ public final class AddressBook {
 
     /// The addresses to try now: a few of each source at most, usually none.
     public synchronized List<InetSocketAddress> dueAddresses() {
-        long now = nanoTime.getAsLong();
-        sentAt.values().removeIf(at -> now - at > RECENT);
-        Set<InetSocketAddress> occupied = occupied();
-        Map<InetSocketAddress, Search> before = searches;
-        searches = new HashMap<>();
-        List<InetSocketAddress> chosen = new ArrayList<>();
-        for (List<InetSocketAddress> source : sources.values()) {
-            List<Search> candidates =
-                    source.stream()
-                            .filter(it -> !occupied.contains(it))
-                            .filter(it -> !occupied.contains(alternatives.getOrDefault(it, it)))
-                            .limit(MAX_PER_SOURCE)
-                            .map(this::likelier)
-                            .map(it -> searchAt(it, before, now, minPause(it) - MIN_PAUSE))
-                            .toList();
-            for (InetSocketAddress seed :
-                    choose(candidates, MAX_ATTEMPTS, it -> seedPause(it, now), now)) {
-                chosen.add(seed);
-                dueAlternative(seed).ifPresent(chosen::add);
-            }
-        }
-        chosen.addAll(formerMembers(occupied, before, now));
-        occupiedLastRound = occupied;
-        return chosen;
-    }
-
-    private InetSocketAddress likelier(InetSocketAddress seed) {
-        InetSocketAddress other = alternatives.getOrDefault(seed, seed);
-        return met.contains(other) && !met.contains(seed) ? other : seed;
-    }
-
-    /// The seed's alternative address, if it is to be tried with this attempt. It is first tried
-    /// with the second attempt, since the first attempt usually succeeds.
-    private Optional<InetSocketAddress> dueAlternative(InetSocketAddress seed) {
-        return Optional.ofNullable(searches.get(seed))
-                .filter(it -> it.attempts % ATTEMPTS_PER_ALTERNATIVE == 2)
-                .map(_ -> alternatives.get(seed));
-    }
-
-    private long seedPause(Search search, long now) {
-        return Math.max(minPause(search.address), pause(search, MAX_PAUSE, now));
-    }
-
-    /// The minimum pause between attempts at a seed. For a seed that was a member, the pause grows
-    /// with the mesh: all peers lose the seed at the same moment, and if each retried quickly, all
-    /// would connect to it when it restarts. The pause is capped in a mesh of any size, since this
-    /// peer may be the only one that can reach the seed.
-    private long minPause(InetSocketAddress seed) {
-        return met.contains(seed) ? Math.min(share() * MIN_PAUSE, MAX_PAUSE) : MIN_PAUSE;
-    }
-
-    /// The factor by which this peer lengthens its pauses, so that the whole mesh makes about as
-    /// many attempts as [#SEARCHERS] peers would.
-    private int share() {
-        return Math.max(1, living.size() / SEARCHERS);
-    }
-
-    /// The factor for a peer in this role. Neighbours do not lengthen their pauses, since a member
-    /// has few neighbours in a mesh of any size.
-    private int share(Role role) {
-        return role == Role.NEIGHBOUR ? 1 : share();
-    }
-
-    private List<InetSocketAddress> formerMembers(
-            Set<InetSocketAddress> occupied, Map<InetSocketAddress, Search> before, long now) {
-        int share = share();
-        List<Search> candidates =
-                met.stream()
-                        .filter(it -> !occupied.contains(it) && !searches.containsKey(it))
-                        .map(it -> searchAt(it, before, now, (share(role(it)) - 1) * MIN_PAUSE))
-                        .sorted(Comparator.comparingLong(it -> it.since - now))
-                        .toList()
-                        .reversed();
-        List<Search> lasting =
-                candidates.stream()
-                        .filter(it -> living.isEmpty() || !withOtherKey.contains(it.address))
-                        .limit(RETRIED_FOREVER)
-                        .toList();
-        List<Search> older = candidates.stream().filter(it -> !lasting.contains(it)).toList();
-        older.stream()
-                .filter(it -> now - it.since > FORGET_AFTER)
-                .forEach(it -> met.remove(it.address));
-        return Stream.concat(
-                        choose(ours(lasting, now), MAX_ATTEMPTS, it -> lastingPause(it, now), now)
-                                .stream(),
-                        choose(ours(older, now), 1, it -> share * pause(it, RARE_PAUSE, now), now)
-                                .stream())
-                .toList();
-    }
-
-    /// Filters out the addresses whose search this peer leaves to other peers for now. A bystander
-    /// still tries each address occasionally, since its path to the member may recover before the
-    /// neighbours' paths do. In a small mesh or partition, all peers search.
-    private List<Search> ours(List<Search> candidates, long now) {
-        int share = share();
-        return candidates.stream()
-                .filter(it -> share == 1 || now - it.triedAt >= share * it.bystanderPause)
-                .toList();
-    }
-
-    private long lastingPause(Search search, long now) {
-        return share(search.role) * pause(search, MAX_PAUSE, now);
-    }
-
-    /// Chooses the addresses to try now, and schedules their next attempts. Untried addresses come
-    /// first, in list order, then the most overdue.
-    private List<InetSocketAddress> choose(
-            List<Search> candidates, int maxAttempts, ToLongFunction<Search> maxPause, long now) {
-        List<Search> due =
-                candidates.stream()
-                        .filter(it -> now - it.due >= 0)
-                        .distinct()
-                        .sorted(
-                                Comparator.comparingLong(
-                                        it -> it.attempts > 0 ? it.due - now : Long.MIN_VALUE))
-                        .toList();
-        long retries = due.stream().filter(it -> it.attempts > 0).count();
-        List<Search> chosen =
-                due.stream().limit(Math.min(1 + retries / DUE_PER_ATTEMPT, maxAttempts)).toList();
-        for (Search each : chosen) {
-            long pause = maxPause.applyAsLong(each);
-            each.due = now + random.nextLong(pause / 2, pause);
-            each.triedAt = now;
-            each.attempts++;
-        }
-        return chosen.stream().map(it -> it.address).toList();
-    }
-
-    /// Continues the search at an address, or begins one whose first attempt is within `delay`.
-    private Search searchAt(
-            InetSocketAddress address, Map<InetSocketAddress, Search> known, long now, long delay) {
-        Search search = known.computeIfAbsent(address, _ -> newSearch(address, now, delay));
-        searches.put(address, search);
-        return search;
-    }
-
-    private Search newSearch(InetSocketAddress address, long now, long delay) {
-        Role role = role(address);
-        long bystanderPause =
-                role == Role.BYSTANDER ? random.nextLong(RARE_PAUSE / 2, RARE_PAUSE) : 0;
-        return new Search(address, role, bystanderPause, now, now + random.nextLong(delay + 1));
-    }
-
-    private Role role(InetSocketAddress address) {
-        if (!occupiedLastRound.contains(address)) {
-            return Role.UNRELATED;
-        }
-        return sentAt.containsKey(address) ? Role.NEIGHBOUR : Role.BYSTANDER;
-    }
-
-    private static long pause(Search search, long longest, long now) {
-        return Math.clamp((now - search.since) / PAUSE_SHARE, MIN_PAUSE, longest);
+        return retries.due(occupied(), nanoTime.getAsLong());
     }
 
     private Set<InetSocketAddress> occupied() {

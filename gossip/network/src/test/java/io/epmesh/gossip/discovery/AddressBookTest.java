@@ -219,7 +219,7 @@ class AddressBookTest {
         tried(10);
         now += Duration.ofDays(8).toNanos();
         tried(10);
-        assertThat(book.met()).hasSize(AddressBook.RETRIED_FOREVER).contains(A);
+        assertThat(book.met()).hasSize(RetrySchedule.RETRIED_FOREVER).contains(A);
         assertThat(tried(10)).contains(A);
     }
 
