@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The cable ends when both directions have finished, or when a socket fails. A stall imitates an
 /// unplugged network, so it even hides from one node that the other has closed. The cable is then
-/// reset when the stall ends.
+/// reset when the stall ends. [CableState] has the states and their transitions.
 final class Cable {
     /// Callbacks to the object that manages all cables of a relay.
     interface Owner {
@@ -78,10 +78,9 @@ final class Cable {
     private @Nullable Supplier<CompletionStage<Boolean>> allowsTls;
     private boolean wantsTls;
     private Treatment treatment;
-    private boolean connectStarted;
     private boolean isStream;
     private NotResumableReason notResumableReason = NotResumableReason.UNKNOWN;
-    private boolean isOver;
+    private CableState state = CableState.WAITING;
 
     /// Creates a cable whose target is not connected yet.
     ///
@@ -135,7 +134,7 @@ final class Cable {
     }
 
     boolean isOver() {
-        return isOver;
+        return state == CableState.OVER;
     }
 
     boolean isStream() {
@@ -156,11 +155,11 @@ final class Cable {
         }
     }
 
-    /// Starts connecting to the target, unless the direction towards the target is stalled. A real
-    /// network outage would block new connections too.
+    /// Starts connecting to the target, unless that has begun or is stalled.
     void connectTarget() {
-        if (!isOver && !connectStarted && !toTarget.isStalled()) {
-            connectStarted = true;
+        CableState before = state;
+        state = state.afterConnectRequest(toTarget.isStalled());
+        if (state != before) {
             startConnect.accept(this);
         }
     }
@@ -169,6 +168,7 @@ final class Cable {
     ///
     /// @param targetAllowsTls asked only if the source opens with TLS
     void join(Channel channel, Supplier<CompletionStage<Boolean>> targetAllowsTls) {
+        state = state.afterJoin();
         targetEnd = channel;
         allowsTls = targetAllowsTls;
         toSource = new Direction(channel, treatment.toSource(), held, this::endIfFinished);
@@ -213,10 +213,10 @@ final class Cable {
 
     void received(Channel end, ByteBuf bytes) {
         Direction direction = from(end);
-        if (check != null && direction != null && !isOver && bytes.isReadable()) {
+        if (check != null && direction != null && !isOver() && bytes.isReadable()) {
             checkHandshake(end, direction, check, bytes);
         }
-        if (isOver || direction == null || !bytes.isReadable()) {
+        if (isOver() || direction == null || !bytes.isReadable()) {
             bytes.release();
             return;
         }
@@ -270,7 +270,7 @@ final class Cable {
     }
 
     private void refuse(Refusal why) {
-        if (!isOver) {
+        if (!isOver()) {
             owner.refused(this, why);
             reset();
         }
@@ -292,7 +292,7 @@ final class Cable {
     /// forwarding.
     void writable(Channel end) {
         Direction direction = to(end);
-        if (!isOver && direction != null) {
+        if (!isOver() && direction != null) {
             direction.pump();
         }
     }
@@ -301,7 +301,7 @@ final class Cable {
     void ended(Channel end, CloseReason why) {
         Direction incoming = from(end);
         Direction outgoing = to(end);
-        if (isOver) {
+        if (isOver()) {
             FrameWriter.closeFlushed(end);
         } else if (incoming == null || outgoing == null) {
             reset(); // the source gave up before there was a target
@@ -316,37 +316,49 @@ final class Cable {
         }
     }
 
-    /// Called when the socket `end` has closed. Normally this resets the cable, unless both
-    /// directions have already ended. During a stall the reset is postponed. If the socket led to a
-    /// node with a stream, the node is first probed to see whether it is still running.
+    /// Called when the socket `end` has closed.
     void closed(Channel end) {
         Direction incoming = from(end);
-        if (isOver || incoming == null) {
+        Direction outgoing = to(end);
+        if (incoming == null) {
             return;
         }
-        Direction outgoing = to(end);
-        Channel other = end.equals(sourceEnd) ? targetEnd : sourceEnd;
+        if (outgoing == null) {
+            reset(); // the source gave up before there was a target
+            return;
+        }
         Optional<StreamEnd.Probe> node = StreamEnd.probeOf(end);
-        if (outgoing == null || other == null || !other.isOpen()) {
+        CableState next =
+                state.after(
+                        new CableState.Close(
+                                ends().anyMatch(it -> !it.equals(end) && it.isOpen()),
+                                incoming.isStalled(),
+                                isStream,
+                                node.isPresent(),
+                                incoming.isFinished() && outgoing.isFinished(),
+                                incoming.hasBacklog(),
+                                incoming.isEnded() && outgoing.isFinished()));
+        if (next == CableState.OVER) {
             reset();
-        } else if (incoming.isStalled() && isStream && node.isEmpty()) {
-            // The tunnel to the other relay broke. A reset is invisible to the applications, and
-            // the nodes resume the stream when the stall ends.
-            reset();
-        } else if (incoming.isStalled() && !(incoming.isFinished() && outgoing.isFinished())) {
-            incoming.lost();
-            outgoing.pump(); // stops reading the other end
-        } else if (node.isPresent()) {
-            outgoing.discard();
-            if (!incoming.isEnded()) {
-                node.get().ask(result -> probed(incoming, result));
+            return;
+        }
+        state = next;
+        switch (next) {
+            case CLOSE_HIDDEN -> {
+                incoming.lost();
+                outgoing.pump(); // stops reading the other end
             }
-        } else if (!isStream && incoming.hasBacklog()) {
-            // A reset now would drop the data that the bandwidth limit has kept back.
-            outgoing.discard();
-            incoming.afterBacklog(() -> closed(end));
-        } else if (!incoming.isEnded() || !outgoing.isFinished()) {
-            reset();
+            case PROBING -> {
+                outgoing.discard();
+                if (!incoming.isEnded()) {
+                    node.orElseThrow().ask(result -> probed(incoming, result));
+                }
+            }
+            case DRAINING -> {
+                outgoing.discard();
+                incoming.afterBacklog(() -> closed(end));
+            }
+            default -> {}
         }
     }
 
@@ -424,10 +436,10 @@ final class Cable {
     }
 
     private void end(Consumer<Channel> close) {
-        if (isOver) {
+        if (isOver()) {
             return;
         }
-        isOver = true;
+        state = CableState.OVER;
         toTarget.close();
         if (toSource != null) {
             toSource.close();

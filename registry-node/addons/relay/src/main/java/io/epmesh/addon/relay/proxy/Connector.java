@@ -49,7 +49,7 @@ final class Connector {
 
     /// How long to wait for the target node to register again after its peer has restarted. Nodes
     /// do so within 2 s. A remote relay that is waiting for this relay has a longer timeout.
-    private static final Duration REREGISTER_TIMEOUT = Duration.ofMillis(2_500);
+    static final Duration REREGISTER_TIMEOUT = Duration.ofMillis(2_500);
 
     /// How long another relay may take to connect a new cable on a fast link. It is nearly the 7 s
     /// that an Erlang node waits by default, because `global` takes a failed connection for a
