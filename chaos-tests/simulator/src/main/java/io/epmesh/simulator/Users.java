@@ -11,6 +11,7 @@ import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.replica.Barrier;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
@@ -71,11 +72,12 @@ final class Users {
                 NodeMapping mapping =
                         new NodeMapping(
                                 node,
-                                operation.port(),
+                                new MappingValue(
+                                        Optional.of("x".repeat(padding)).filter(x -> !x.isEmpty()),
+                                        operation.port(),
+                                        false),
                                 "10.1.0." + operation.index() % 250,
-                                Optional.of("x".repeat(padding)).filter(x -> !x.isEmpty()),
                                 "h" + peer.number,
-                                false,
                                 Optional.empty());
                 mesh.write(peer, NodeMapping.key(node), Optional.of(mapping.encode()));
             }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeMapping;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,11 +127,9 @@ final class BarrierTest {
         NodeMapping mapping =
                 new NodeMapping(
                         FullName.parse("db@x"),
-                        1,
+                        new MappingValue(Optional.empty(), 1, false),
                         "10.0.0.9",
-                        Optional.empty(),
                         "h" + peer.number,
-                        false,
                         Optional.empty());
         mesh.write(peer, mapping.key(), Optional.of(mapping.encode()));
     }

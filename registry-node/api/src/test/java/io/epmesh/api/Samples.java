@@ -12,6 +12,7 @@ import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.events.Event;
@@ -137,15 +138,13 @@ public final class Samples {
     public static final MappingEntry MAPPING =
             new MappingEntry(
                     FullName.parse("b@h2"),
-                    Optional.of("db.test"),
+                    new MappingValue(Optional.of("db.test"), 8002, false),
                     "10.0.0.2",
-                    8002,
                     Optional.of("h1"),
                     Instant.ofEpochMilli(1_763_637_188_000L),
                     List.of(
                             new MappingEntry.LosingWrite(
                                     "10.0.0.3", 8003, Optional.empty(), Instant.ofEpochMilli(1))),
-                    false,
                     new MappingTarget("10.0.0.2", Optional.empty()));
 
     /// The status of a mesh whose peers disagree.

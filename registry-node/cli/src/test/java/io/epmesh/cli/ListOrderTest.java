@@ -21,6 +21,7 @@ import io.epmesh.core.session.SessionServer;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
@@ -156,13 +157,11 @@ class ListOrderTest {
     private static MappingEntry mapping(String host) {
         return new MappingEntry(
                 new FullName("a", host),
-                Optional.empty(),
+                new MappingValue(Optional.empty(), 8002, false),
                 "10.0.0.2",
-                8002,
                 Optional.empty(),
                 Samples.AT,
                 List.of(),
-                false,
                 new MappingTarget("10.0.0.2", Optional.empty()));
     }
 

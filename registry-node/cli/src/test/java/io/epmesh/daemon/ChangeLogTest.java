@@ -13,6 +13,7 @@ import io.epmesh.core.session.RegisteringClient;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingValue;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -124,7 +125,8 @@ class ChangeLogTest {
     private static MappingBatch.Change put(String node, int port) {
         Optional<String> host = Optional.of("192.0.2.1");
         return MappingBatch.Change.of(
-                new MappingRequest(FullName.parse(node), host, host, port, false));
+                new MappingRequest(
+                        FullName.parse(node), new MappingValue(host, port, false), host));
     }
 
     private static MappingBatch.Change removal(String node) {

@@ -9,6 +9,7 @@ import io.epmesh.cli.terminal.Invocation;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +60,9 @@ class FullMeshImportTest {
                 batch.add(
                         MappingBatch.Change.of(
                                 new MappingRequest(
-                                        node, Optional.of(host), Optional.of(ADDRESS), 1, false)));
+                                        node,
+                                        new MappingValue(Optional.of(host), 1, false),
+                                        Optional.of(ADDRESS))));
             }
             outcome = client.write(MappingCalls.BATCH, new MappingBatch(batch));
         } while (outcome instanceof WriteOutcome.Done);

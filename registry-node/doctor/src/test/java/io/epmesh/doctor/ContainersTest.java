@@ -17,6 +17,7 @@ import io.epmesh.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.EntryRank;
 import io.epmesh.names.NodeEntry.Source;
@@ -64,13 +65,11 @@ final class ContainersTest {
         inspector.mappings.add(
                 new MappingEntry(
                         winner.node(),
-                        Optional.empty(),
+                        new MappingValue(Optional.empty(), 9200, false),
                         BRIDGED,
-                        9200,
                         Optional.of("h2"),
                         Instant.EPOCH,
                         List.of(loser),
-                        false,
                         new MappingTarget(BRIDGED, Optional.empty())));
 
         List<CheckResult> ofHost = results("conflict");

@@ -12,6 +12,7 @@ import io.epmesh.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import java.net.InetAddress;
@@ -156,13 +157,12 @@ final class MappingAddressesTest {
         inspector.mappings.add(
                 new MappingEntry(
                         FullName.parse(node),
-                        Optional.of(given).filter(it -> !it.isEmpty()),
+                        new MappingValue(
+                                Optional.of(given).filter(it -> !it.isEmpty()), 9100, override),
                         address,
-                        9100,
                         Optional.of("h2"),
                         Instant.EPOCH,
                         List.of(),
-                        override,
                         new MappingTarget(address, Optional.empty())));
         inspector.nodes.put(
                 node,

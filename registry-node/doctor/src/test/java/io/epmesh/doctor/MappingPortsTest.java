@@ -8,6 +8,7 @@ import io.epmesh.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.MappingValue;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -51,13 +52,11 @@ class MappingPortsTest {
     private static MappingEntry mapping(int number) {
         return new MappingEntry(
                 FullName.parse("n" + number + "@far"),
-                Optional.empty(),
+                new MappingValue(Optional.empty(), number, false),
                 "192.0.2.1",
-                number,
                 Optional.empty(),
                 Instant.ofEpochSecond(number),
                 List.of(),
-                false,
                 new MappingTarget("192.0.2.1", Optional.empty()));
     }
 }

@@ -9,28 +9,24 @@ import java.util.Optional;
 /// A mapping as shown in listings. A mapping is a node's address and port, added by a user or a
 /// program instead of being registered by the node.
 ///
-/// @param host the host that the user specified, if any
 /// @param address the node's current address, as seen from the peer that produced the listing
-/// @param port distribution port, 1..65535
 /// @param writer canonical host name of the peer where the mapping was added; empty if no longer
 ///   known
 /// @param when when the mapping was added, by that peer's clock
 /// @param conflicts concurrent writes for the same name that lost, highest precedence first
-/// @param override whether other hosts prefer the mapping to the node's own registration
 /// @param target the destination in a form that is valid on any host
 public record MappingEntry(
         FullName node,
-        Optional<String> host,
+        MappingValue value,
         String address,
-        int port,
         Optional<String> writer,
         Instant when,
         List<LosingWrite> conflicts,
-        boolean override,
-        MappingTarget target) {
+        MappingTarget target)
+        implements MappingValue.Holder {
 
     public MappingEntry {
-        Ranges.check("port", port, 1, 0xffff);
+        Ranges.check("port", value.port(), 1, 0xffff);
         conflicts = List.copyOf(conflicts);
     }
 
@@ -46,13 +42,11 @@ public record MappingEntry(
         MappingTarget target = winner.target();
         return new MappingEntry(
                 winner.node(),
-                winner.host(),
+                winner.value(),
                 target.addressHere(hosts),
-                winner.port(),
                 writer(winner),
                 Instant.ofEpochMilli(mapping.winner().wallMillis()),
                 losingWrites(mapping, winner, hosts),
-                winner.override(),
                 target.among(hosts));
     }
 
@@ -65,14 +59,12 @@ public record MappingEntry(
 
     /// Whether this mapping has the given port, and no conflicts that a write would resolve.
     public boolean hasOnlyPort(int wanted) {
-        return port == wanted && conflicts.isEmpty();
+        return port() == wanted && conflicts.isEmpty();
     }
 
     /// Whether this mapping agrees with a request in everything but its target.
     public boolean hasSettingsOf(MappingRequest request) {
-        return hasOnlyPort(request.port())
-                && host.equals(request.host())
-                && override == request.override();
+        return conflicts.isEmpty() && value.equals(request.value());
     }
 
     private static List<LosingWrite> losingWrites(

@@ -7,42 +7,31 @@ import java.util.regex.Pattern;
 
 /// A request to add a mapping, which gives a node name an address and a port.
 ///
-/// @param host name or address where the node listens; if empty, the host part of the node's name
-/// @param address the IP address of that host if already known, as in a backup; if empty, the peer
+/// @param address the IP address of the host if already known, as in a backup; if empty, the peer
 ///   resolves the host
-/// @param port distribution port, 1..65535
-/// @param override whether other hosts prefer the mapping to the node's own registration
 /// @param target the resolved destination, if a backup or an import already supplies it
 public record MappingRequest(
-        FullName node,
-        Optional<String> host,
-        Optional<String> address,
-        int port,
-        boolean override,
-        Optional<MappingTarget> target) {
+        FullName node, MappingValue value, Optional<String> address, Optional<MappingTarget> target)
+        implements MappingValue.Holder {
     private static final Pattern SHORT_ADDRESS = Pattern.compile("[0-9]{1,10}(\\.[0-9]+){0,2}");
 
     public MappingRequest {
-        host = host.map(it -> new FullName("x", it).host()); // must be valid as a host part
-        host.ifPresent(it -> refuseShortAddress("host", it));
+        // The host must be valid as the host part of a name.
+        value = value.withHost(value.host().map(it -> new FullName("x", it).host()));
+        value.host().ifPresent(it -> refuseShortAddress("host", it));
         address = address.map(MappingRequest::canonical);
-        Ranges.check("port", port, 1, 0xffff);
+        Ranges.check("port", value.port(), 1, 0xffff);
         target = target.map(MappingRequest::checked);
     }
 
     /// Creates a request whose target is not decided yet.
-    public MappingRequest(
-            FullName node,
-            Optional<String> host,
-            Optional<String> address,
-            int port,
-            boolean override) {
-        this(node, host, address, port, override, Optional.empty());
+    public MappingRequest(FullName node, MappingValue value, Optional<String> address) {
+        this(node, value, address, Optional.empty());
     }
 
     /// {@return the name or address of the host where the node listens}
     public String hostName() {
-        return host.orElse(node.host());
+        return host().orElse(node.host());
     }
 
     /// Whether the mapping would make every host connect to a loopback address for this node, as is
@@ -61,10 +50,8 @@ public record MappingRequest(
     public MappingRequest to(MappingTarget decided, PeerHosts hosts) {
         return new MappingRequest(
                 node,
-                host,
+                value,
                 Optional.of(decided.addressHere(hosts)),
-                port,
-                override,
                 target.or(() -> Optional.of(decided)));
     }
 

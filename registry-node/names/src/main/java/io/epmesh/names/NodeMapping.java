@@ -16,27 +16,23 @@ import java.util.Optional;
 ///
 /// A text is a 16-bit length and UTF-8. [FollowedHost] has its own layout.
 ///
-/// @param port 1..65535
 /// @param address where the node was reached when the mapping was added, never empty
-/// @param host as it was given, if any
 /// @param writer host of the peer where it was added
-/// @param override whether other hosts prefer it to the node's registration
 /// @param follows the host whose current address replaces `address`
 public record NodeMapping(
         FullName node,
-        int port,
+        MappingValue value,
         String address,
-        Optional<String> host,
         String writer,
-        boolean override,
-        Optional<FollowedHost> follows) {
+        Optional<FollowedHost> follows)
+        implements MappingValue.Holder {
     public static final int KIND = 3;
 
     private static final int OVERRIDE = 1;
     private static final int FOLLOWS = 2;
 
     public NodeMapping {
-        Ranges.check("port", port, 1, 0xffff);
+        Ranges.check("port", value.port(), 1, 0xffff);
         if (address.isEmpty()) {
             throw new IllegalArgumentException("address: '' (expected: an address or host name)");
         }
@@ -45,13 +41,7 @@ public record NodeMapping(
     /// {@return the mapping to store for a request that was made on the host `writer`}
     public static NodeMapping of(MappingRequest request, MappingTarget target, String writer) {
         return new NodeMapping(
-                request.node(),
-                request.port(),
-                target.address(),
-                request.host(),
-                writer,
-                request.override(),
-                target.follows());
+                request.node(), request.value(), target.address(), writer, target.follows());
     }
 
     /// Where the node is reached now.
@@ -61,7 +51,7 @@ public record NodeMapping(
 
     public MappingTarget target() {
         return new MappingTarget(address, followed())
-                .pinGivenAddress(node, host.orElse(node.host()));
+                .pinGivenAddress(node, host().orElse(node.host()));
     }
 
     /// The host whose address this mapping tracks. Early releases stored no such host, so their
@@ -70,7 +60,7 @@ public record NodeMapping(
     /// host.
     private Optional<FollowedHost> followed() {
         return follows.or(() ->
-                host.filter(name -> !name.equals(address))
+                host().filter(name -> !name.equals(address))
                         .filter(name -> !Hosts.isLoopback(name) && !Hosts.isLiteral(name))
                         .filter(_ -> Hosts.isLoopbackAddress(address))
                         .map(name ->
@@ -104,8 +94,12 @@ public record NodeMapping(
 
     public Bytes encode() {
         FieldWriter out =
-                new FieldWriter().u16(port).string(address).string(host.orElse("")).string(writer);
-        int flags = (override ? OVERRIDE : 0) | (follows.isPresent() ? FOLLOWS : 0);
+                new FieldWriter()
+                        .u16(port())
+                        .string(address)
+                        .string(host().orElse(""))
+                        .string(writer);
+        int flags = (override() ? OVERRIDE : 0) | (follows.isPresent() ? FOLLOWS : 0);
         if (flags != 0) {
             out.u8(flags);
         }
@@ -115,12 +109,12 @@ public record NodeMapping(
 
     /// Whether `other` currently has the same address and port.
     boolean agreesWith(NodeMapping other, PeerHosts hosts) {
-        return port == other.port && addressAmong(hosts).equals(other.addressAmong(hosts));
+        return port() == other.port() && addressAmong(hosts).equals(other.addressAmong(hosts));
     }
 
     /// Whether replacing `other` with this mapping would change nothing except the writer.
     public boolean repeats(NodeMapping other, PeerHosts hosts) {
-        return agreesWith(other, hosts) && override == other.override && host.equals(other.host);
+        return agreesWith(other, hosts) && value.equals(other.value);
     }
 
     /// {@return the mapping under a key, if it is one that this version can read}
@@ -144,11 +138,9 @@ public record NodeMapping(
         int flags = in.hasMore() ? in.u8("flags") : 0;
         return new NodeMapping(
                 node,
-                port,
+                new MappingValue(host, port, (flags & OVERRIDE) != 0),
                 address,
-                host,
                 writer,
-                (flags & OVERRIDE) != 0,
                 (flags & FOLLOWS) == 0 ? Optional.empty() : Optional.of(FollowedHost.read(in)));
     }
 }

@@ -73,7 +73,13 @@ class MappingRulesTest {
     @Test
     void override_winsOnOtherHostsOnly_withoutConflictOrLostNode() {
         NameTable before = mesh.publish(NameTable.empty(MeshState.id(1)), 1);
-        add(new NodeMapping(B, 19000, "10.0.0.2", Optional.empty(), "h1", true, Optional.empty()));
+        add(
+                new NodeMapping(
+                        B,
+                        new MappingValue(Optional.empty(), 19000, true),
+                        "10.0.0.2",
+                        "h1",
+                        Optional.empty()));
         Changes changes = mesh.changes();
         NameTable after = mesh.publish(before, 1);
         assertThat(after.entries(B)).extracting(NodeEntry::port).containsExactly(19000);
@@ -87,7 +93,13 @@ class MappingRulesTest {
     void override_twoRegistrations_isStillAConflict() {
         mesh.describe(3, "10.0.0.3", "h3");
         mesh.register(3, MeshState.verified("b@h2", 9000));
-        add(new NodeMapping(B, 19000, "10.0.0.2", Optional.empty(), "h1", true, Optional.empty()));
+        add(
+                new NodeMapping(
+                        B,
+                        new MappingValue(Optional.empty(), 19000, true),
+                        "10.0.0.2",
+                        "h1",
+                        Optional.empty()));
         assertThat(mesh.table(1).lookup(B).orElseThrow().conflicting()).isTrue();
     }
 
@@ -122,7 +134,11 @@ class MappingRulesTest {
 
     private static NodeMapping local(String writer, int port) {
         return new NodeMapping(
-                LOCAL, port, "127.0.0.1", Optional.empty(), writer, false, Optional.empty());
+                LOCAL,
+                new MappingValue(Optional.empty(), port, false),
+                "127.0.0.1",
+                writer,
+                Optional.empty());
     }
 
     private static Mapping.Candidate put(int writer, int port) {
@@ -131,11 +147,9 @@ class MappingRulesTest {
                 writer,
                 new NodeMapping(
                                 B,
-                                port,
+                                new MappingValue(Optional.empty(), port, false),
                                 "10.0.0.2",
-                                Optional.empty(),
                                 "h" + writer,
-                                false,
                                 Optional.empty())
                         .encode());
     }

@@ -114,11 +114,9 @@ class MappingTargetTest {
         NodeMapping stored =
                 new NodeMapping(
                         FullName.parse(node),
-                        9100,
+                        new MappingValue(Optional.ofNullable(host), 9100, false),
                         "10.0.0.2",
-                        Optional.ofNullable(host),
                         "h1",
-                        false,
                         Optional.of(new FollowedHost("h2", Optional.of(id(2)), Optional.empty())));
         mesh.put(stored.key(), stored.encode());
         mesh.describe(2, "10.1.0.2", "h2", "10.0.0.2", "10.1.0.2");
@@ -323,7 +321,12 @@ class MappingTargetTest {
             String host, String stored, String expected) {
         mesh.put(
                 NodeMapping.key(APP),
-                new NodeMapping(APP, 9100, stored, Optional.of(host), "h2", false, Optional.empty())
+                new NodeMapping(
+                                APP,
+                                new MappingValue(Optional.of(host), 9100, false),
+                                stored,
+                                "h2",
+                                Optional.empty())
                         .encode());
         assertAddress(APP, expected);
     }
@@ -332,10 +335,8 @@ class MappingTargetTest {
         MappingRequest request =
                 new MappingRequest(
                         FullName.parse(node),
-                        Optional.ofNullable(host),
-                        Optional.ofNullable(address),
-                        9100,
-                        false);
+                        new MappingValue(Optional.ofNullable(host), 9100, false),
+                        Optional.ofNullable(address));
         MappingTarget target =
                 MappingTarget.of(
                                 request,

@@ -260,7 +260,11 @@ public final class MeshState {
         FullName node = FullName.parse(full);
         NodeMapping mapping =
                 new NodeMapping(
-                        node, port, address, Optional.empty(), writer, false, Optional.empty());
+                        node,
+                        new MappingValue(Optional.empty(), port, false),
+                        address,
+                        writer,
+                        Optional.empty());
         put(NodeMapping.key(node), mapping.encode());
     }
 

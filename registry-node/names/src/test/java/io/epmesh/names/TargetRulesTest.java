@@ -63,10 +63,8 @@ class TargetRulesTest {
         MappingRequest request =
                 new MappingRequest(
                         FullName.parse(node),
-                        Optional.ofNullable(host),
-                        Optional.ofNullable(address),
-                        1,
-                        false);
+                        new MappingValue(Optional.ofNullable(host), 1, false),
+                        Optional.ofNullable(address));
         Function<String, Optional<String>> resolver = _ -> Optional.ofNullable(resolved);
 
         Optional<MappingTarget> target =

@@ -42,11 +42,9 @@ class ValueLayoutTest extends LayoutTableTest {
     private static final NodeMapping MAPPING =
             new NodeMapping(
                     FullName.parse("d@elsewhere"),
-                    8001,
+                    new MappingValue(Optional.of("db"), 8001, false),
                     "10.0.0.9",
-                    Optional.of("db"),
                     "h1",
-                    false,
                     Optional.empty());
 
     @Test
@@ -140,11 +138,9 @@ class ValueLayoutTest extends LayoutTableTest {
         NodeMapping mapping =
                 new NodeMapping(
                         MAPPING.node(),
-                        8001,
+                        new MappingValue(Optional.of("db"), 8001, true),
                         "10.0.0.9",
-                        Optional.of("db"),
                         "h1",
-                        true,
                         Optional.of(followed));
 
         assertThat(mapping.encode())

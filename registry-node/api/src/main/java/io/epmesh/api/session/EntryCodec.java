@@ -12,8 +12,6 @@ import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.names.FullName;
-import io.epmesh.names.MappingEntry;
-import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.events.Event;
@@ -193,36 +191,6 @@ final class EntryCodec {
                                         : List.of()));
     }
 
-    static void mapping(FieldWriter out, MappingEntry mapping) {
-        out.record(fields -> {
-            fields.string(mapping.node().toString())
-                    .optional(mapping.host(), FieldWriter::string)
-                    .string(mapping.address())
-                    .u16(mapping.port())
-                    .optional(mapping.writer(), FieldWriter::string)
-                    .time(mapping.when())
-                    .list(mapping.conflicts(), EntryCodec::losingWrite);
-            mapping.target().write(fields.bool(mapping.override()));
-        });
-    }
-
-    static MappingEntry mapping(FieldReader in) {
-        return entry(
-                in,
-                "mapping",
-                f ->
-                        new MappingEntry(
-                                FullName.parse(f.string("node")),
-                                f.optional("host", g -> g.string("host")),
-                                f.string("address"),
-                                f.u16("port"),
-                                f.optional("writer", g -> g.string("writer")),
-                                f.time("when"),
-                                f.list("conflicts", EntryCodec::losingWrite),
-                                f.bool("override"),
-                                MappingTarget.read(f)));
-    }
-
     static void status(FieldWriter out, Status status) {
         out.string(status.self())
                 .bool(status.converged())
@@ -368,26 +336,6 @@ final class EntryCodec {
         } catch (IllegalArgumentException e) {
             throw new MalformedException("name: " + e.getMessage());
         }
-    }
-
-    private static void losingWrite(FieldWriter out, MappingEntry.LosingWrite write) {
-        out.record(fields ->
-                fields.string(write.address())
-                        .u16(write.port())
-                        .optional(write.writer(), FieldWriter::string)
-                        .time(write.when()));
-    }
-
-    private static MappingEntry.LosingWrite losingWrite(FieldReader in) {
-        return entry(
-                in,
-                "losingWrite",
-                f ->
-                        new MappingEntry.LosingWrite(
-                                f.string("address"),
-                                f.u16("port"),
-                                f.optional("writer", g -> g.string("writer")),
-                                f.time("when")));
     }
 
     private static void group(FieldWriter out, Status.Group group) {

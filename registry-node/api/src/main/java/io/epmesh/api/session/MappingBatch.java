@@ -1,11 +1,9 @@
 package io.epmesh.api.session;
 
-import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEdits;
 import io.epmesh.names.MappingRequest;
-import io.epmesh.names.MappingTarget;
 import io.epmesh.names.Ranges;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,23 +18,16 @@ public record MappingBatch(List<Change> changes) {
 
     static final Codec<MappingBatch> CODEC =
             new Codec<>(
-                    (out, it) -> out.list(it.changes, (fields, change) -> change.write(fields)),
-                    in -> new MappingBatch(in.list("changes", Change::read)));
+                    (out, it) -> out.list(it.changes, MappingCodec::change),
+                    in -> new MappingBatch(in.list("changes", MappingCodec::change)));
 
     /// One mapping to add or to remove.
     ///
-    /// @param put empty for a removal
-    public record Change(String node, Optional<Put> put) {
+    /// @param put empty for a removal. It has an address, so the peer resolves no name for a batch
+    public record Change(String node, Optional<SentMapping> put) {
         /// {@return the addition of a mapping whose request has an address}
         public static Change of(MappingRequest request) {
-            Put put =
-                    new Put(
-                            request.host(),
-                            request.address().orElseThrow(),
-                            request.port(),
-                            request.override(),
-                            request.target());
-            return new Change(request.node().toString(), Optional.of(put));
+            return new Change(request.node().toString(), Optional.of(SentMapping.of(request)));
         }
 
         public static Change removal(FullName node) {
@@ -45,46 +36,10 @@ public record MappingBatch(List<Change> changes) {
 
         /// {@return the size of this change in a request}
         public int bytes() {
-            return new FieldWriter().put(this::write).toBuffer().remaining();
-        }
-
-        private void write(FieldWriter out) {
-            out.string(node).optional(put, (fields, it) -> it.write(fields));
-        }
-
-        private static Change read(FieldReader in) {
-            return new Change(in.string("node"), in.optional("mapping", Put::read));
-        }
-    }
-
-    /// The fields of a [MappingRequest]. The address is required, so that the peer resolves no host
-    /// names for a batch.
-    public record Put(
-            Optional<String> host,
-            String address,
-            int port,
-            boolean override,
-            Optional<MappingTarget> target) {
-        private MappingRequest checked(String node) {
-            return new MappingRequest(
-                    FullName.parse(node), host, Optional.of(address), port, override, target);
-        }
-
-        private void write(FieldWriter out) {
-            out.optional(host, FieldWriter::string)
-                    .string(address)
-                    .u16(port)
-                    .bool(override)
-                    .optional(target, (fields, it) -> it.write(fields));
-        }
-
-        private static Put read(FieldReader in) {
-            return new Put(
-                    in.optional("host", it -> it.string("host")),
-                    in.string("address"),
-                    in.u16("port"),
-                    in.bool("override"),
-                    in.optional("target", MappingTarget::read));
+            return new FieldWriter()
+                    .put(out -> MappingCodec.change(out, this))
+                    .toBuffer()
+                    .remaining();
         }
     }
 
@@ -98,7 +53,7 @@ public record MappingBatch(List<Change> changes) {
         for (Change change : changes) {
             change.put()
                     .ifPresentOrElse(
-                            it -> additions.add(it.checked(change.node())),
+                            it -> additions.add(it.checked()),
                             () -> removals.add(FullName.parse(change.node())));
         }
         return new MappingEdits(additions, removals);

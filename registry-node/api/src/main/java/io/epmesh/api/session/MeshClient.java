@@ -9,6 +9,7 @@ import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
@@ -247,7 +248,7 @@ public final class MeshClient implements AutoCloseable {
     /// @param host where the node listens; empty: the peer derives it
     /// @param port distribution port, 1..65535
     public WriteOutcome addMapping(String node, Optional<String> host, int port) {
-        return write(MappingCalls.ADD, new MappingCalls.Add(node, host, port));
+        return write(MappingCalls.ADD, new SentMapping(node, new MappingValue(host, port, false)));
     }
 
     /// Removes the mapping of a full name.

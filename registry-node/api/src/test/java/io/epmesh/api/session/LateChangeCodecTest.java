@@ -1,5 +1,6 @@
 package io.epmesh.api.session;
 
+import io.epmesh.names.MappingValue;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -14,7 +15,10 @@ class LateChangeCodecTest {
                 "add-late",
                 Request.of(
                         MappingCalls.ADD_LATE,
-                        new MappingCalls.AddLate("b@h2", Optional.of("db"), 8002, MADE)));
+                        new MappingCalls.AddLate(
+                                new SentMapping(
+                                        "b@h2", new MappingValue(Optional.of("db"), 8002, false)),
+                                MADE)));
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEdits;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.MappingValue;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -19,10 +20,8 @@ class MappingBatchTest {
     private static final MappingRequest ADDITION =
             new MappingRequest(
                     A,
-                    Optional.of("h"),
+                    new MappingValue(Optional.of("h"), 80, true),
                     Optional.of("10.0.0.1"),
-                    80,
-                    true,
                     Optional.of(new MappingTarget("10.0.0.2", Optional.empty())));
 
     @Test

@@ -9,6 +9,7 @@ import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -38,8 +39,11 @@ class MappingTargetCodecTest {
         Request request =
                 Request.of(
                         MappingCalls.ADD,
-                        new MappingCalls.Add(
-                                "b@h2", Optional.empty(), 1, Optional.of("::2"), TARGET));
+                        new SentMapping(
+                                "b@h2",
+                                new MappingValue(Optional.empty(), 1, false),
+                                Optional.of("::2"),
+                                TARGET));
         byte[] bytes = request.encode(1).encode();
 
         assertThat(HexFormat.of().formatHex(bytes)).endsWith("0001" + "00033a3a32" + BYTES);
@@ -52,19 +56,17 @@ class MappingTargetCodecTest {
         MappingEntry mapping =
                 new MappingEntry(
                         FullName.parse("b@h2"),
-                        Optional.empty(),
+                        new MappingValue(Optional.empty(), 1, override),
                         "::2",
-                        1,
                         Optional.empty(),
                         Instant.EPOCH,
                         List.of(),
-                        override,
                         TARGET.orElseThrow());
         FieldWriter out = new FieldWriter();
-        EntryCodec.mapping(out, mapping);
+        MappingCodec.entry(out, mapping);
 
         assertThat(out.toBytes().toString())
                 .endsWith("00000000" + (override ? "01" : "00") + BYTES);
-        assertThat(EntryCodec.mapping(new FieldReader(out.toBuffer()))).isEqualTo(mapping);
+        assertThat(MappingCodec.entry(new FieldReader(out.toBuffer()))).isEqualTo(mapping);
     }
 }

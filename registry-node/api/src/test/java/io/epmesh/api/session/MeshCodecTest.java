@@ -12,6 +12,7 @@ import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.MappingSpace;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
@@ -58,12 +59,18 @@ class MeshCodecTest extends CallTableTest {
                                     "add-mapping",
                                     Request.of(
                                             MappingCalls.ADD,
-                                            new MappingCalls.Add("b@h2", Optional.of("db"), 8002))),
+                                            new SentMapping(
+                                                    "b@h2",
+                                                    new MappingValue(
+                                                            Optional.of("db"), 8002, false)))),
                             Map.entry(
                                     "add-mapping-no-host",
                                     Request.of(
                                             MappingCalls.ADD,
-                                            new MappingCalls.Add("b@h2", Optional.empty(), 65535))),
+                                            new SentMapping(
+                                                    "b@h2",
+                                                    new MappingValue(
+                                                            Optional.empty(), 65535, false)))),
                             Map.entry("remove-mapping", Request.of(MappingCalls.REMOVE, "b@h2")),
                             Map.entry("status", Request.of(PeerCalls.STATUS)),
                             Map.entry(

@@ -5,6 +5,7 @@ import io.epmesh.api.report.Readiness;
 import io.epmesh.api.session.MappingCalls;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.api.session.SentMapping;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
@@ -18,6 +19,7 @@ import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import java.io.IOException;
@@ -121,8 +123,7 @@ public final class AddNodeCommand implements Command {
         } catch (MeshClientException e) {
             hidesRegistration = false; // not known, so the note is printed
         }
-        return client.write(
-                MappingCalls.OVERRIDE, new MappingCalls.Add(name, request.host(), request.port()));
+        return client.write(MappingCalls.OVERRIDE, SentMapping.of(request));
     }
 
     private MappingReach reach(MeshClient client) throws MeshClientException {
@@ -167,7 +168,10 @@ public final class AddNodeCommand implements Command {
         int port = address.port().orElseThrow();
         MappingRequest request =
                 Arguments.checked(() ->
-                        new MappingRequest(name, address.host(), Optional.empty(), port, override));
+                        new MappingRequest(
+                                name,
+                                new MappingValue(address.host(), port, override),
+                                Optional.empty()));
         return peer.write(
                 (client, _) ->
                         peer.done(
@@ -178,6 +182,6 @@ public final class AddNodeCommand implements Command {
                 client ->
                         override
                                 ? addOverride(client, request)
-                                : client.addMapping(name.toString(), address.host(), port));
+                                : client.write(MappingCalls.ADD, SentMapping.of(request)));
     }
 }

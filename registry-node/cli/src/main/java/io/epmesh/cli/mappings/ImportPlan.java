@@ -125,10 +125,8 @@ final class ImportPlan {
             MappingRequest same =
                     new MappingRequest(
                             old.node(),
-                            old.host(),
+                            old.value(),
                             Optional.of(old.address()),
-                            old.port(),
-                            old.override(),
                             Optional.of(old.target()));
             rows(Action.UNCHANGED).add(new Row(row.position(), same, row.writer(), row.detail()));
         } else {

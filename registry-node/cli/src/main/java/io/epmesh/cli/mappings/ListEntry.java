@@ -4,6 +4,7 @@ import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.EndpointArgument;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -48,10 +49,11 @@ final class ListEntry {
                 hosts.size() < 2 ? Optional.empty() : Optional.of(address(hosts));
         return new MappingRequest(
                 node,
-                hosts.stream().filter(it -> !address.equals(Optional.of(it))).findFirst(),
-                address,
-                ports.getFirst(),
-                override(fields.getOrDefault(Column.OVERRIDE, "no")));
+                new MappingValue(
+                        hosts.stream().filter(it -> !address.equals(Optional.of(it))).findFirst(),
+                        ports.getFirst(),
+                        override(fields.getOrDefault(Column.OVERRIDE, "no"))),
+                address);
     }
 
     private static FullName node(String text) {

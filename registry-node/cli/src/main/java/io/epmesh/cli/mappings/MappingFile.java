@@ -8,6 +8,7 @@ import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.MappingValue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -191,10 +192,11 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         MappingRequest request =
                 new MappingRequest(
                         node,
-                        Optional.ofNullable(host),
+                        new MappingValue(
+                                Optional.ofNullable(host),
+                                Integer.parseInt(port),
+                                Boolean.parseBoolean(override)),
                         address,
-                        Integer.parseInt(port),
-                        Boolean.parseBoolean(override),
                         target(fields));
         return new Row(
                 position,
@@ -224,9 +226,7 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         boolean fits =
                 it.address().equals(it.target().map(MappingTarget::address))
                         || (loopback.isPresent() && it.address().equals(loopback));
-        return fits
-                ? it
-                : new MappingRequest(it.node(), it.host(), it.address(), it.port(), it.override());
+        return fits ? it : new MappingRequest(it.node(), it.value(), it.address());
     }
 
     private static String checked(String field, String value, String pattern, String expected) {

@@ -10,6 +10,7 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerEntry;
@@ -102,7 +103,11 @@ class BackupTest {
     void fixedAddress_survivesExportAndImport() throws IOException {
         NodeMapping fixed =
                 new NodeMapping(
-                        APP, 1, "10.0.0.77", Optional.of("h2"), "h2", false, Optional.empty());
+                        APP,
+                        new MappingValue(Optional.of("h2"), 1, false),
+                        "10.0.0.77",
+                        "h2",
+                        Optional.empty());
         mesh.put(fixed.key(), fixed.encode());
         String backup = export();
         mesh.unmap(APP.toString());

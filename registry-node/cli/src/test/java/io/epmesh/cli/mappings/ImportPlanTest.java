@@ -6,6 +6,7 @@ import io.epmesh.cli.mappings.ImportPlan.Action;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.PeerEntry;
 import java.io.IOException;
 import java.time.Instant;
@@ -42,13 +43,11 @@ class ImportPlanTest {
         MappingEntry followed =
                 new MappingEntry(
                         FullName.parse("a@web"),
-                        Optional.of("h2"),
+                        new MappingValue(Optional.of("h2"), 1, false),
                         "10.0.0.22",
-                        1,
                         Optional.of("h2"),
                         Instant.EPOCH,
                         List.of(),
-                        false,
                         new MappingTarget("10.0.0.22", Optional.empty()));
         String backup =
                 """

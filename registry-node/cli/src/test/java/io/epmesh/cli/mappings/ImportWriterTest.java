@@ -11,6 +11,7 @@ import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.MappingValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,13 +64,11 @@ class ImportWriterTest {
                 List.of(
                         new MappingEntry(
                                 FullName.parse("n1@db"),
-                                Optional.of("192.0.2.1"),
+                                new MappingValue(Optional.of("192.0.2.1"), 1, false),
                                 "192.0.2.1",
-                                1,
                                 Optional.of("h1"),
                                 Instant.EPOCH,
                                 List.of(),
-                                false,
                                 new MappingTarget("192.0.2.1", Optional.empty())));
         assertThat(imported(lines(1)).exits(0).out())
                 .startsWith("0 added, 0 replaced, 1 unchanged");

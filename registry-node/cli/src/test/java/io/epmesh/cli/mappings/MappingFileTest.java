@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.cli.mappings.MappingFile.Row;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingValue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,8 @@ class MappingFileTest {
     }
 
     private static MappingRequest at(String host) {
-        return new MappingRequest(NODE, Optional.of(host), Optional.empty(), 9100, false);
+        return new MappingRequest(
+                NODE, new MappingValue(Optional.of(host), 9100, false), Optional.empty());
     }
 
     @ParameterizedTest
@@ -69,14 +71,18 @@ class MappingFileTest {
                 node port
                 app@db1 9100 --override
                 """;
-        var overriding = new MappingRequest(NODE, Optional.empty(), Optional.empty(), 9100, true);
+        var overriding =
+                new MappingRequest(
+                        NODE, new MappingValue(Optional.empty(), 9100, true), Optional.empty());
         assertThat(read(text))
                 .containsExactly(
                         overriding,
                         overriding,
                         at("2001:db8::8"),
                         new MappingRequest(
-                                NODE, Optional.of("db"), Optional.of("10.0.0.8"), 9100, false),
+                                NODE,
+                                new MappingValue(Optional.of("db"), 9100, false),
+                                Optional.of("10.0.0.8")),
                         overriding);
     }
 

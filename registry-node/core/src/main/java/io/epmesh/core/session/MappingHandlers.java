@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 record MappingHandlers(Mesh mesh) {
     void addTo(Handlers handlers) {
         handlers.list(MappingCalls.LIST, _ -> mesh.mappings());
-        handlers.write(MappingCalls.ADD, (it, log) -> add(it.checked(false), log));
-        handlers.write(MappingCalls.OVERRIDE, (it, log) -> add(it.checked(true), log));
+        handlers.write(MappingCalls.ADD, (it, log) -> add(it.checked(), log));
+        handlers.write(MappingCalls.OVERRIDE, (it, log) -> add(it.checked(), log));
         handlers.add(MappingCalls.REMOVE, this::remove);
         handlers.write(MappingCalls.ADD_LATE, this::addLate);
         handlers.write(MappingCalls.REMOVE_LATE, this::removeLate);
@@ -31,7 +31,7 @@ record MappingHandlers(Mesh mesh) {
     }
 
     private CompletionStage<WriteOutcome> addLate(MappingCalls.AddLate late, ChangeLog log) {
-        MappingRequest request = late.checked();
+        MappingRequest request = late.mapping().checked();
         return log.added(request, mesh.addLate(request, late.made()));
     }
 

@@ -15,6 +15,7 @@ import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
@@ -70,11 +71,9 @@ class ResolverTest {
         NodeMapping override =
                 new NodeMapping(
                         FullName.parse("nat@h1"),
-                        8011,
+                        new MappingValue(Optional.empty(), 8011, true),
                         "10.0.0.1",
-                        Optional.empty(),
                         "h1",
-                        true,
                         Optional.empty());
         mesh.put(override.key(), override.encode());
     }

@@ -23,6 +23,7 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NameReservation;
 import io.epmesh.names.NodeEntry;
@@ -398,6 +399,7 @@ class ReplicatedMeshTest {
     }
 
     private static MappingRequest request(String node, Optional<String> host, int port) {
-        return new MappingRequest(FullName.parse(node), host, Optional.empty(), port, false);
+        return new MappingRequest(
+                FullName.parse(node), new MappingValue(host, port, false), Optional.empty());
     }
 }

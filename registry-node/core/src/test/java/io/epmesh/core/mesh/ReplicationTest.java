@@ -13,6 +13,7 @@ import io.epmesh.gossip.Network;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
 import java.nio.file.Files;
@@ -220,7 +221,11 @@ class ReplicationTest {
     static WriteOutcome write(Replication replication) {
         NodeMapping mapping =
                 new NodeMapping(
-                        MAPPED, 8001, "10.0.0.9", Optional.empty(), "h1", false, Optional.empty());
+                        MAPPED,
+                        new MappingValue(Optional.empty(), 8001, false),
+                        "10.0.0.9",
+                        "h1",
+                        Optional.empty());
         return replication
                 .running()
                 .write(List.of(MappingChange.put(NodeMapping.key(MAPPED), mapping.encode())))

@@ -13,12 +13,14 @@ import io.epmesh.api.session.Nothing;
 import io.epmesh.api.session.Part;
 import io.epmesh.api.session.PeerCalls;
 import io.epmesh.api.session.Request;
+import io.epmesh.api.session.SentMapping;
 import io.epmesh.api.session.SessionHello;
 import io.epmesh.api.session.Welcome;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.network.RoundTrip;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.netty.buffer.ByteBuf;
@@ -174,7 +176,8 @@ class MeshSessionHandlerTest extends SessionFixture {
                 1,
                 Request.of(
                         MappingCalls.ADD,
-                        new MappingCalls.Add("b@h2", Optional.of("db.test"), 8002)));
+                        new SentMapping(
+                                "b@h2", new MappingValue(Optional.of("db.test"), 8002, false))));
         send(2, Request.of(MappingCalls.REMOVE, "b@h2"));
         send(3, Request.of(PeerCalls.FORGET, "h3"));
         send(4, Request.of(PeerCalls.LEAVE));
@@ -182,12 +185,15 @@ class MeshSessionHandlerTest extends SessionFixture {
                 5,
                 Request.of(
                         MappingCalls.OVERRIDE,
-                        new MappingCalls.Add("b@h2", Optional.empty(), 8002)));
+                        new SentMapping("b@h2", new MappingValue(Optional.empty(), 8002, false))));
         send(
                 6,
                 Request.of(
                         MappingCalls.ADD_LATE,
-                        new MappingCalls.AddLate("b@h2", Optional.empty(), 8002, Instant.EPOCH)));
+                        new MappingCalls.AddLate(
+                                new SentMapping(
+                                        "b@h2", new MappingValue(Optional.empty(), 8002, false)),
+                                Instant.EPOCH)));
         send(
                 7,
                 Request.of(
@@ -258,8 +264,13 @@ class MeshSessionHandlerTest extends SessionFixture {
                 1,
                 Request.of(
                         MappingCalls.ADD,
-                        new MappingCalls.Add("b@h2", Optional.of("db.test"), 8002)));
-        send(2, Request.of(MappingCalls.ADD, new MappingCalls.Add("c@h2", Optional.empty(), 8003)));
+                        new SentMapping(
+                                "b@h2", new MappingValue(Optional.of("db.test"), 8002, false))));
+        send(
+                2,
+                Request.of(
+                        MappingCalls.ADD,
+                        new SentMapping("c@h2", new MappingValue(Optional.empty(), 8003, false))));
         send(3, Request.of(MappingCalls.REMOVE, "b@h2"));
         send(4, Request.of(PeerCalls.FORGET, "h3"));
         send(5, Request.of(PeerCalls.LEAVE));
@@ -280,7 +291,11 @@ class MeshSessionHandlerTest extends SessionFixture {
     void localOnlyRequests_fromAnotherHost_areNotAllowedAndTheSessionGoesOn() {
         local = false;
         welcome();
-        send(1, Request.of(MappingCalls.ADD, new MappingCalls.Add("b@h2", Optional.empty(), 8002)));
+        send(
+                1,
+                Request.of(
+                        MappingCalls.ADD,
+                        new SentMapping("b@h2", new MappingValue(Optional.empty(), 8002, false))));
         send(2, Request.of(MappingCalls.REMOVE, "b@h2"));
         send(3, Request.of(PeerCalls.FORGET, "h3"));
         send(4, Request.of(PeerCalls.LEAVE));
@@ -289,7 +304,10 @@ class MeshSessionHandlerTest extends SessionFixture {
                 6,
                 Request.of(
                         MappingCalls.ADD_LATE,
-                        new MappingCalls.AddLate("b@h2", Optional.empty(), 8002, Instant.EPOCH)));
+                        new MappingCalls.AddLate(
+                                new SentMapping(
+                                        "b@h2", new MappingValue(Optional.empty(), 8002, false)),
+                                Instant.EPOCH)));
         send(
                 7,
                 Request.of(
@@ -326,15 +344,27 @@ class MeshSessionHandlerTest extends SessionFixture {
     @Test
     void badArguments_areNamedAndTheSessionGoesOn() {
         welcome();
-        send(1, Request.of(MappingCalls.ADD, new MappingCalls.Add("b", Optional.empty(), 8002)));
+        send(
+                1,
+                Request.of(
+                        MappingCalls.ADD,
+                        new SentMapping("b", new MappingValue(Optional.empty(), 8002, false))));
         assertFailure(
                 read(),
                 1,
                 ErrorCode.BAD_ARGUMENT,
                 "node name: 'b' (expected: exactly one @, as in name@host)");
-        send(2, Request.of(MappingCalls.ADD, new MappingCalls.Add("b@h2", Optional.empty(), 0)));
+        send(
+                2,
+                Request.of(
+                        MappingCalls.ADD,
+                        new SentMapping("b@h2", new MappingValue(Optional.empty(), 0, false))));
         assertFailure(read(), 2, ErrorCode.BAD_ARGUMENT, "port: 0 (expected: 1..65535)");
-        send(3, Request.of(MappingCalls.ADD, new MappingCalls.Add("b@h2", Optional.of("a b"), 1)));
+        send(
+                3,
+                Request.of(
+                        MappingCalls.ADD,
+                        new SentMapping("b@h2", new MappingValue(Optional.of("a b"), 1, false))));
         assertThat(failure(read(), 3).code()).isEqualTo(ErrorCode.BAD_ARGUMENT.number());
         send(4, Request.of(NameCalls.LIST, new NameCalls.Query(Scope.MESH, Optional.of(""))));
         assertThat(failure(read(), 4).code()).isEqualTo(ErrorCode.BAD_ARGUMENT.number());

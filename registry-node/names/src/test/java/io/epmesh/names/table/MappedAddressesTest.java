@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeMapping;
 import java.net.InetAddress;
@@ -81,11 +82,9 @@ class MappedAddressesTest {
         NodeMapping mapping =
                 new NodeMapping(
                         node,
-                        9100,
+                        new MappingValue(Optional.empty(), 9100, false),
                         "10.0.0." + peer,
-                        Optional.empty(),
                         "h1",
-                        false,
                         Optional.of(host));
         mesh.put(NodeMapping.key(node), mapping.encode());
     }

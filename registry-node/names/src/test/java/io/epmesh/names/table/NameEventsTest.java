@@ -6,6 +6,7 @@ import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PublishedNode;
@@ -220,11 +221,9 @@ class NameEventsTest {
         NodeMapping override =
                 new NodeMapping(
                         FullName.parse("m@h9"),
-                        3,
+                        new MappingValue(Optional.empty(), 3, true),
                         "10.0.0.9",
-                        Optional.empty(),
                         "h1",
-                        true,
                         Optional.empty());
         mesh.put(override.key(), override.encode());
         assertThat(events()).containsExactly("mapped node=m@h9 address=10.0.0.9 port=3 by=h1");

@@ -10,6 +10,7 @@ import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
@@ -147,11 +148,9 @@ class NameOwnershipTest {
         NodeMapping given =
                 new NodeMapping(
                         db,
-                        9100,
+                        new MappingValue(Optional.of("10.0.0.9"), 9100, false),
                         "10.0.0.9",
-                        Optional.of("10.0.0.9"),
                         "h1",
-                        false,
                         Optional.empty());
         mesh.put(given.key(), given.encode());
         assertThat(port(mesh.table(3), db)).hasValue(9100);

@@ -9,6 +9,7 @@ import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
 import io.epmesh.names.LiveIterator;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
@@ -88,7 +89,11 @@ class NameTableSequenceTest {
         String address = "10.0.1." + random.nextInt(9);
         NodeMapping mapping =
                 new NodeMapping(
-                        node, 8001, address, Optional.empty(), "h1", false, Optional.of(followed));
+                        node,
+                        new MappingValue(Optional.empty(), 8001, false),
+                        address,
+                        "h1",
+                        Optional.of(followed));
         mesh.put(mapping.key(), mapping.encode());
     }
 

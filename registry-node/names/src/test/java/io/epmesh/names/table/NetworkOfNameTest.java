@@ -5,6 +5,7 @@ import static io.epmesh.names.MeshState.verified;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
@@ -60,11 +61,9 @@ class NetworkOfNameTest {
         NodeMapping mapping =
                 new NodeMapping(
                         FullName.parse("a@h2"),
-                        9100,
+                        new MappingValue(Optional.of(mapped), 9100, false),
                         mapped,
-                        Optional.of(mapped),
                         "h1",
-                        false,
                         Optional.empty());
         mesh.put(mapping.key(), mapping.encode());
 

@@ -7,6 +7,7 @@ import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.table.MappingChanges;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -61,10 +62,8 @@ final class MappingResource {
         MappingRequest request =
                 new MappingRequest(
                         node(path),
-                        host,
-                        Optional.empty(),
-                        body.port("port"),
-                        body.flag("override"));
+                        new MappingValue(host, body.port("port"), body.flag("override")),
+                        Optional.empty());
         return enqueue(
                 request.node(),
                 Precondition.of(headers),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.core.lookup.HostNodes;
 import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
@@ -42,11 +43,9 @@ class NodesByHostTest {
         NodeMapping mapping =
                 new NodeMapping(
                         FullName.parse("app@web"),
-                        9100,
+                        new MappingValue(Optional.empty(), 9100, false),
                         "10.0.0.2",
-                        Optional.empty(),
                         "h1",
-                        false,
                         Optional.of(h2));
         mesh.put(mapping.key(), mapping.encode());
         NameHistory history =
