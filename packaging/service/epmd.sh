@@ -70,8 +70,10 @@ start_epmd_as() (
     env -i PATH="$PATH" "$@" || :
 )
 
-# Whether the host runs its epmd as a service without a socket unit, often one of its own.
+# Whether the host runs its epmd as a service without a socket unit, often one of its own. Debian's
+# service would start its socket, which listens on all addresses even if it is disabled.
 is_epmd_service_wanted() {
+    ! systemctl show --value -p Requires epmd.service | grep -qw epmd.socket || return 1
     systemctl --quiet is-enabled epmd.service 2>/dev/null ||
         [ "$(systemctl show --value -p RequiredBy -p WantedBy epmd.service | xargs)" ]
 }

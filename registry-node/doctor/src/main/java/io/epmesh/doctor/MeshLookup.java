@@ -66,6 +66,9 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
         return inspector.nodes(epmdPort, Scope.MESH).stream()
                 .filter(it -> it.hostIs() == NodeEntry.HostIs.ASSUMED && it.port() == at.getPort())
                 .filter(it -> it.node().name().equals(node.name()))
+                .filter(it ->
+                        at.getAddress().isLoopbackAddress()
+                                || it.isReachableAt(at.getAddress().getHostAddress()))
                 .findFirst()
                 .map(it -> "no peer knows %s, but %s has its port".formatted(node, it.node()))
                 .map(text -> new CheckResult("mesh", true, text, advice));

@@ -539,6 +539,9 @@ class NodeCheckTest {
         inspector.listed.put(Scope.MESH, List.of(assumed));
         assertThat(wrong()).isEmpty();
         assertThat(advice("mesh")).contains("'h2' first in host-name").doesNotContain("add-node");
+
+        inspector.listed.put(Scope.MESH, List.of(assumed.at("203.0.113.9")));
+        assertThat(advice("mesh")).as("for a node on another host").doesNotContain("host-name");
     }
 
     private String advice(String step) {

@@ -1,6 +1,7 @@
 package io.epmesh.api.config;
 
 import io.epmesh.base.network.Addresses;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -19,17 +20,26 @@ public final class SocketOverride {
             add(found, peer, ConfigurationKey.EPMD_PORT, sockets);
         }
         List<InetAddress> addresses = peer.epmd().addresses();
-        boolean listensEverywhere =
-                sockets.stream().anyMatch(it -> it.getAddress().isAnyLocalAddress());
         List<InetAddress> open = sockets.stream().map(InetSocketAddress::getAddress).toList();
         boolean lacksOne =
                 addresses.isEmpty() // which means all
-                        || addresses.stream()
-                                .anyMatch(it -> !it.isLoopbackAddress() && !open.contains(it));
-        if (!listensEverywhere && lacksOne) {
+                        ? open.stream().noneMatch(InetAddress::isAnyLocalAddress)
+                        : addresses.stream().anyMatch(it -> !isServed(it, open));
+        if (lacksOne) {
             add(found, peer, ConfigurationKey.EPMD_ADDRESS, sockets);
         }
         return found;
+    }
+
+    /// The wildcard address of IPv6 accepts IPv4 too, but not the other way round.
+    private static boolean isServed(InetAddress address, List<InetAddress> open) {
+        return address.isLoopbackAddress()
+                || open.contains(address)
+                || open.stream()
+                        .anyMatch(it ->
+                                it.isAnyLocalAddress()
+                                        && (it instanceof Inet6Address
+                                                || !(address instanceof Inet6Address)));
     }
 
     private static void add(

@@ -98,7 +98,7 @@ public final class ConfigCheck {
         boolean isService = launcher.isPresent() && !isOtherPeer && ServiceUnit.exists();
         if (isService) {
             try {
-                return new Result(ServiceUnit.NAME, inService(launcher.get(), draft));
+                return new Result(ServiceUnit.NAME, inService(launcher.get(), draft, running));
             } catch (IOException e) {
                 found.add(
                         ServiceUnit.warning(
@@ -151,8 +151,10 @@ public final class ConfigCheck {
         }
     }
 
+    /// @param byFile the running peer that has the data directory or the port of the checked file
     /// @throws IOException if the rehearsal cannot run in the unit
-    private List<Obstacle> inService(Path launcher, Optional<Draft> draft)
+    private List<Obstacle> inService(
+            Path launcher, Optional<Draft> draft, Optional<ReplacedPeer> byFile)
             throws IOException, InterruptedException {
         if (!USER.equals("root")) {
             throw new IOException("that needs root. Repeat the check with sudo");
@@ -161,21 +163,23 @@ public final class ConfigCheck {
         Optional<Draft> replacement =
                 draft.filter(it -> file.isPresent() && !unit.names(it.file()));
         boolean wasRunning = unit.isRunning();
-        List<Obstacle> obstacles = inService(unit, replacement);
+        List<Obstacle> obstacles = inService(unit, replacement, byFile);
         // systemd retries a failed peer, which takes its ports as soon as its file is correct.
-        return !wasRunning && unit.isRunning() ? inService(unit, replacement) : obstacles;
+        return !wasRunning && unit.isRunning() ? inService(unit, replacement, byFile) : obstacles;
     }
 
-    private List<Obstacle> inService(ServiceUnit unit, Optional<Draft> draft)
+    private List<Obstacle> inService(
+            ServiceUnit unit, Optional<Draft> draft, Optional<ReplacedPeer> byFile)
             throws IOException, InterruptedException {
         List<InetSocketAddress> sockets = ServiceUnit.sockets();
         Optional<Integer> port =
                 unit.holdsSocket()
                         ? sockets.stream().map(InetSocketAddress::getPort).findFirst()
                         : Optional.empty();
+        // After a change of ListenStream, the peer keeps its previous port until the restart.
         Optional<ReplacedPeer> running =
                 port.isPresent() && unit.isRunning()
-                        ? ReplacedPeer.at(port.get(), terminal)
+                        ? ReplacedPeer.at(port.get(), terminal).or(() -> byFile)
                         : Optional.empty();
         List<ListenCheck.Port> freed =
                 running.stream()
