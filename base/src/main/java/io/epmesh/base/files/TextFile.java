@@ -4,10 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /// Reads small text files that people write, which may have a byte order mark and text copied from
 /// web pages. All files of this kind are read here.
@@ -36,10 +35,10 @@ public final class TextFile {
             String limit = maxBytes < MIB ? maxBytes + " bytes" : maxBytes / MIB + " MiB";
             throw new NotTextException("too large (expected: at most %s)".formatted(limit));
         }
-        String text;
-        try {
-            text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        } catch (CharacterCodingException e) {
+        // A strict decoder would need several times the file's size, too much for the largest
+        // backup.
+        String text = new String(bytes, UTF_8);
+        if (text.indexOf('\ufffd') >= 0 && !Arrays.equals(text.getBytes(UTF_8), bytes)) {
             throw new NotTextException("not UTF-8 text" + ADVICE);
         }
         if (text.indexOf('\0') >= 0) {

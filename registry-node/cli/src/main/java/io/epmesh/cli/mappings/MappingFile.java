@@ -31,6 +31,8 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
     /// Reading stops after more errors than these, which fill a screen.
     static final int MAX_ERRORS = 20;
 
+    private static final int MAX_ENTRY_LENGTH = 1 << 20;
+
     /// Matches the start of JSON. A bracket followed by a letter is excluded, because a list may
     /// start with a section such as `[brokers]`.
     private static final Pattern JSON_START = Pattern.compile("\\s*+(\\{|\\[(?!\\s*+\\p{L}))");
@@ -134,7 +136,7 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
                 expect(json, json.hasToken(JsonToken.START_OBJECT));
                 String start = position(json.currentTokenLocation());
                 Map<String, String> fields = new HashMap<>();
-                flatten("", StrictJson.READER.mapFrom(json), fields);
+                flatten("", StrictJson.READER.mapFrom(entry(json, text)), fields);
                 attempt(start, () -> rows.add(ofFields(start, fields)));
                 if (isRefused()) {
                     return;
@@ -152,6 +154,16 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
                                             e.getLocation(), json.currentLocation())),
                             reason + " (expected: JSON as from 'epmesh mappings --format json')"));
         }
+    }
+
+    /// The text of the object that begins here. Its size is checked before it takes any memory.
+    private static String entry(JsonParser json, String text) {
+        int start = (int) json.currentLocation().getCharOffset() - 1;
+        int end = (int) json.skipChildren().currentLocation().getCharOffset();
+        if (end - start > MAX_ENTRY_LENGTH) {
+            throw new StreamReadException(json, "an entry of more than 1 MiB ends here");
+        }
+        return text.substring(start, end);
     }
 
     /// Adds an object's values to `fields` as text, and those of its `target` with a prefix.

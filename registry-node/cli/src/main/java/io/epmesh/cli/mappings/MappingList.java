@@ -23,8 +23,11 @@ final class MappingList {
     /// Enough for the most mappings, with a comment and an empty line for each.
     private static final int MAX_LINES = 4 * Limits.MAPPINGS;
 
-    /// A header is sought behind at most this many lines that are not comments.
+    /// A header is sought behind at most this many lines that are not comments. A long line counts
+    /// once for each [#TITLE_LENGTH] characters.
     private static final int MAX_TITLES = 1_000;
+
+    private static final int TITLE_LENGTH = 1_000;
 
     /// The sources in the dashboard's CSV that are not mappings.
     private static final Set<String> NOT_MAPPINGS = Set.of("live", "adopted", "static");
@@ -104,7 +107,7 @@ final class MappingList {
                     && Cells.words(line).stream().limit(1).anyMatch(it -> it.contains("@"))) {
                 break;
             }
-            titles += isComment(line) ? 0 : 1;
+            titles += isComment(line) ? 0 : 1 + line.length() / TITLE_LENGTH;
         }
         return 0;
     }

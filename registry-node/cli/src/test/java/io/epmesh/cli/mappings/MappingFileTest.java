@@ -133,4 +133,20 @@ class MappingFileTest {
                 .asString()
                 .contains("too long");
     }
+
+    @Test
+    void parse_hugeJsonEntry_isRefusedBeforeItIsRead() throws IOException {
+        String text = "[{\"items\":[" + "{\"a\":1},".repeat(200_000) + "{}]}]";
+        assertThat(MappingFile.parse(text).errors())
+                .singleElement()
+                .asString()
+                .contains("more than 1 MiB");
+    }
+
+    @Test
+    void parse_jsonLongerThanTheParsersBuffer_hasEveryEntry() throws IOException {
+        String entry = "{\"node\": \"app@db1\", \"host\": \"10.0.0.8\", \"port\": 9100}";
+        String text = "[" + (entry + ",\n ").repeat(4_999) + entry + "]";
+        assertThat(read(text)).hasSize(5_000).containsOnly(at("10.0.0.8"));
+    }
 }

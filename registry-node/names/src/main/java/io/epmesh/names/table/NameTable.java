@@ -289,6 +289,12 @@ public final class NameTable {
                 .flatMap(name -> winner(name).stream());
     }
 
+    /// {@return whether any entry, winning or not, has this host part}
+    public boolean hasNameOn(String host) {
+        return Stream.concat(on(host, index.byName()), on(host, mappings.byName()))
+                .anyMatch(it -> !ranked(it.getKey()).isEmpty());
+    }
+
     /// {@return those of [#winnersOf] that are registrations} This does not visit the mappings.
     public Stream<NodeEntry> registeredOn(String host) {
         return on(host, index.byName())

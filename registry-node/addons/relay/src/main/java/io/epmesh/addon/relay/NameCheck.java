@@ -24,8 +24,7 @@ record NameCheck(NameTable names, StoppedNodes stopped, Set<NodeEntry> fresh) {
     Optional<String> unknown(Links links, List<CableEntry> cables, RuleTable table) {
         Set<NodePattern> inRules = new HashSet<>();
         table.entries().forEach(it -> inRules.addAll(List.of(it.pair().low(), it.pair().high())));
-        Set<FullName> nodes = new HashSet<>(names.names());
-        nodes.addAll(stopped.names());
+        Set<FullName> nodes = new HashSet<>(stopped.names());
         for (CableEntry entry : cables) {
             FullName.read(entry.cable().source()).ifPresent(nodes::add);
             FullName.read(entry.cable().target()).ifPresent(nodes::add);
@@ -33,14 +32,15 @@ record NameCheck(NameTable names, StoppedNodes stopped, Set<NodeEntry> fresh) {
         Set<String> hosts = new HashSet<>();
         nodes.forEach(it -> hosts.add(it.host()));
         names.descriptions().values().forEach(it -> hosts.addAll(it.hosts()));
-        Predicate<FullName> isNode = it -> nodes.contains(it) || isAssumed(it);
+        Predicate<FullName> isNode =
+                it -> nodes.contains(it) || !names.entries(it).isEmpty() || isAssumed(it);
         return links.patterns().stream()
                 .filter(NodePattern::hasLiteralHost) // wildcards may match future nodes
                 .filter(it -> !inRules.contains(it))
                 .filter(it ->
                         it.isName()
                                 ? !isNode.test(FullName.parse(it.toString()))
-                                : !hosts.contains(it.host()))
+                                : !hosts.contains(it.host()) && !names.hasNameOn(it.host()))
                 .findFirst()
                 .map(NameCheck::refusal);
     }
