@@ -6,7 +6,7 @@ import static java.nio.file.StandardOpenOption.DSYNC;
 
 import io.epmesh.base.files.AtomicFile;
 import io.epmesh.base.files.FileErrors;
-import io.epmesh.base.files.WriteProbe;
+import io.epmesh.base.files.WriteTrial;
 import io.epmesh.gossip.PeerId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -107,7 +107,7 @@ final class FilePing extends FILE_PING implements SharedList.Store {
     /// Fails if this peer could not read the list or add itself to it. Leaves the list unchanged.
     void check() throws IOException {
         var _ = list();
-        WriteProbe.inOrAbove(directory);
+        WriteTrial.inOrAbove(directory);
     }
 
     private List<Path> listFiles() throws IOException {

@@ -1,6 +1,6 @@
 package io.epmesh.gossip.stack;
 
-import io.epmesh.base.files.WriteProbe;
+import io.epmesh.base.files.WriteTrial;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.discovery.PeerSearch;
@@ -89,7 +89,7 @@ public sealed interface StackRehearsal {
                 FILE_PING source = skipped.stream().findFirst().orElseThrow(() -> e);
                 if (source.getClass() == FILE_PING.class) {
                     try {
-                        WriteProbe.inOrAbove(maker.directoryOf(source));
+                        WriteTrial.inOrAbove(maker.directoryOf(source));
                     } catch (IOException cannotWrite) {
                         throw ChannelMaker.cannotCreate(maker.directoryOf(source), cannotWrite);
                     }

@@ -1,7 +1,7 @@
 package io.epmesh.core.log;
 
 import io.epmesh.api.config.LogFormat;
-import io.epmesh.base.files.WriteProbe;
+import io.epmesh.base.files.WriteTrial;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -67,7 +67,7 @@ public final class DaemonLog {
                     Files.isSymbolicLink(file)
                             ? file.resolveSibling(Files.readSymbolicLink(file))
                             : file;
-            WriteProbe.in(Objects.requireNonNullElse(target.getParent(), target));
+            WriteTrial.in(Objects.requireNonNullElse(target.getParent(), target));
         } else {
             new LogFile(file, LogFile.MAX_BYTES).close();
         }

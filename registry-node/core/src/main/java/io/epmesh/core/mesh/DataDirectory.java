@@ -1,7 +1,7 @@
 package io.epmesh.core.mesh;
 
 import io.epmesh.base.files.FileErrors;
-import io.epmesh.base.files.WriteProbe;
+import io.epmesh.base.files.WriteTrial;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
 import java.io.IOException;
@@ -58,7 +58,7 @@ public record DataDirectory(
     /// Fails if [#open] could not use the directory. Takes no lock and leaves all files unchanged,
     /// so a peer may be running in it.
     public static void check(Path directory) throws IOException {
-        WriteProbe.inOrAbove(directory);
+        WriteTrial.inOrAbove(directory);
         try {
             Path lock = directory.resolve("lock");
             if (Files.exists(lock)) { // closing the file would release this process's lock on it

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 
 /// Finds out whether this process can write in a directory, by writing a file and deleting it. This
 /// also detects a read-only mount and a full disk.
-public final class WriteProbe {
-    private WriteProbe() {}
+public final class WriteTrial {
+    private WriteTrial() {}
 
     /// Tries a directory that must exist.
     ///
@@ -18,11 +18,11 @@ public final class WriteProbe {
             throw new IOException(directory + ": no such directory");
         }
         try {
-            Path probe = Files.createTempFile(directory, ".epmesh-check-", "");
+            Path file = Files.createTempFile(directory, ".epmesh-check-", "");
             try {
-                Files.write(probe, new byte[1]);
+                Files.write(file, new byte[1]);
             } finally {
-                Files.delete(probe);
+                Files.delete(file);
             }
         } catch (IOException e) {
             throw new IOException(
