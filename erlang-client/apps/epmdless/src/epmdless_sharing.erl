@@ -363,7 +363,7 @@ warn(Remedy, Reason, Node, To) ->
     ]).
 
 remedy(new_peer) -> history;
-remedy({not_allowed, <<"not allowed without the operator's token.", _/bits>>}) -> token;
+remedy({not_allowed, <<"not allowed without the operator's token", _/bits>>}) -> token;
 remedy({not_allowed, <<"not allowed from another host", _/bits>>}) -> token;
 remedy({not_allowed, _}) -> permission;
 remedy({operator_file, _, _}) -> file;

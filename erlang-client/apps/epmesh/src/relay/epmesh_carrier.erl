@@ -71,6 +71,8 @@
     %% The ends by which that process has assigned this stream to a group of epmesh_probes.
     probed_as :: epmesh_liveness:ends() | undefined,
     late_acks = epmesh_late_acks:new() :: epmesh_late_acks:state(),
+    %% The running processes of epmesh_redial.
+    redials = [] :: [pid()],
     %% The caller's process of epmesh_ack_cable, while it runs.
     ack_cable :: pid() | undefined,
     window = epmesh_budget:min_window() :: pos_integer(),
@@ -192,8 +194,8 @@ handle_cast({offered, Far, Number, Input}, State) ->
     next(change_cable({offered, Far, Number, none}, Input, State));
 handle_cast(dial, #state{ends = Ends, key = Key} = State) ->
     Args = [Ends, Key, self(), epmesh_round_trip:estimate_ms(round_trip(State))],
-    _ = spawn_opt(epmesh_redial, run, Args, [monitor, {priority, max}]),
-    {noreply, State};
+    {Pid, _} = spawn_opt(epmesh_redial, run, Args, [monitor, {priority, max}]),
+    {noreply, State#state{redials = [Pid | State#state.redials]}};
 handle_cast({probe, Kind}, #state{mode = streaming, stream = Stream} = State) ->
     case epmesh_heartbeat:probe(Kind, now_ms(), Stream, State#state.heartbeat) of
         {[], _} -> {noreply, State};
@@ -245,10 +247,11 @@ handle_info({'DOWN', _, process, Registry, _}, #state{registry = Registry} = Sta
     next(State#state{registry = undefined});
 handle_info({'DOWN', _, process, Pid, _}, #state{ack_cable = Pid, late_acks = Acks} = State) ->
     {noreply, State#state{ack_cable = undefined, late_acks = epmesh_late_acks:restart(Acks)}};
-handle_info({'DOWN', _, process, _, {redialled, StartedAt, Result}}, State) ->
-    next(redialled(Result, StartedAt, State));
-handle_info({'DOWN', _, process, _, _Crash}, State) ->
-    next(redialled(failed, now_ms(), State));
+handle_info({'DOWN', _, process, Pid, Exit}, #state{redials = Redials} = State) ->
+    case lists:member(Pid, Redials) of
+        true -> next(redial_ended(Exit, State#state{redials = lists:delete(Pid, Redials)}));
+        false -> {noreply, State}
+    end;
 handle_info(_, State) ->
     %% Ignore tcp_passive, and messages from a cable that was replaced.
     {noreply, State}.
@@ -534,6 +537,9 @@ monitor_registry(Registry) ->
 
 cable_ended(Notice, #state{stream = Stream} = State) ->
     step({cable_ended, Notice, epmesh_stream:received(Stream) > 0}, State).
+
+redial_ended({redialled, StartedAt, Result}, State) -> redialled(Result, StartedAt, State);
+redial_ended(_Crash, State) -> redialled(failed, now_ms(), State).
 
 redialled({cable, Far, Nonces, Input}, StartedAt, State) ->
     ok = epmesh_streams_api:dialled(cable),

@@ -41,8 +41,7 @@ import java.util.stream.Stream;
 /// h4     being asked  anything                      as in the previous file: h4 is "pending"
 /// ```
 ///
-/// Single use. It does no I/O: checks run in the background, and an empty `Optional<Boolean>` is
-/// one that has no answer yet.
+/// Single use. It does no I/O: checks run in the background, and each has an [Answer].
 public final class HostsSelection {
     /// Limits the size of the hosts file, because each node loads all of it into memory.
     static final int MAX_HOSTS = 10_000;
@@ -151,6 +150,8 @@ public final class HostsSelection {
         this.mapped = mapped;
     }
 
+    /// The order matters, because the first to add a name decides its line, and a full file omits
+    /// the last: peers, then absent peers, then mapped hosts.
     Result select() {
         index();
         mesh.table().peers().stream()
@@ -257,16 +258,16 @@ public final class HostsSelection {
                 DomainNames.byPreference(used.stream().sorted(), peer.hosts()).toList();
         String main = peer.hosts().getFirst();
         boolean isSelf = id.equals(mesh.table().snapshot().self());
-        Optional<Boolean> isKnown =
-                isSelf || !isCandidate(main) ? Optional.of(true) : resolves(main);
+        Answer isKnown = isSelf || !isCandidate(main) ? Answer.YES : resolves(main);
         for (String name : names) {
             boolean isOwnAlias = isSelf && mesh.aliases().contains(DomainNames.lower(name));
             if (name.equals(main)
                     || isOwnAlias
                     || used.contains(name)
-                    || !isKnown.orElse(!wasListed(name))) {
+                    || isKnown == Answer.NO
+                    || (isKnown == Answer.PENDING && wasListed(name))) {
                 add(name);
-            } else if (isKnown.isEmpty() && isCandidate(name)) {
+            } else if (isKnown == Answer.PENDING && isCandidate(name)) {
                 var _ = resolves(name); // start in parallel: each check may take many seconds
             }
         }
@@ -303,17 +304,17 @@ public final class HostsSelection {
         if ((own != null && own.addresses().contains(address)) || freeSlots == 0) {
             return;
         }
-        Optional<Boolean> hasName =
+        Answer hasName =
                 shared.hasName(address)
-                        ? Optional.of(false)
+                        ? Answer.NO
                         : check(
                                 new ResolverCheck.HasReverseName(
                                         address, Optional.of(host).filter(_ -> isSelf)));
-        if (hasName.isEmpty()) {
+        if (hasName == Answer.PENDING) {
             pending.add(key);
         }
-        boolean isDecided = hasName.isPresent() && !pending.contains(DomainNames.lower(host));
-        if (isDecided ? !hasName.get() : before.addresses(key).contains(address)) {
+        boolean isDecided = hasName != Answer.PENDING && !pending.contains(DomainNames.lower(host));
+        if (isDecided ? hasName == Answer.NO : before.addresses(key).contains(address)) {
             freeSlots--;
             HostsFile.add(reverseNames, name, address);
         }
@@ -352,29 +353,28 @@ public final class HostsSelection {
             return;
         }
         freeSlots--;
-        Optional<Boolean> isFree = isReverseName ? Optional.of(true) : isFree(key, location);
-        if (isFree.isEmpty()) {
+        Answer isFree = isReverseName ? Answer.YES : isFree(key, location);
+        if (isFree == Answer.PENDING) {
             pending.add(key);
         }
-        if (isFree.orElse(false) || wasListed(key)) {
+        if (isFree == Answer.YES || wasListed(key)) {
             List<InetAddress> addresses = addresses(key, location);
             list(name, hasRoom(key, addresses) ? addresses : alias(name, addresses));
         }
     }
 
-    /// Whether the file may list a name for which the system returned no address; empty while that
-    /// is being checked.
+    /// Whether the file may list a name for which the system returned no address.
     ///
     /// Any user can start a node with any host part. So if the lookup failed and only node names
     /// use the name, it is listed only if it cannot exist in DNS. Otherwise a node could hijack a
     /// real host name during a DNS outage.
-    private Optional<Boolean> isFree(String key, HostLocation location) {
+    private Answer isFree(String key, HostLocation location) {
         if (system.isPending(key)) {
-            return Optional.empty();
+            return Answer.PENDING;
         }
         return system.hasFailed(key) && isClaim(key, location)
-                ? system.isOutsideDns(key)
-                : Optional.of(true);
+                ? Answer.of(system.isOutsideDns(key))
+                : Answer.YES;
     }
 
     /// Adds lines for a host that the system resolves, without contradicting the system. An address
@@ -433,18 +433,18 @@ public final class HostsSelection {
             case HostLocation.Direct(List<InetAddress> addresses) -> addresses;
             case HostLocation.Relayed(String host) -> List.of(mapped.alias(host));
             case HostLocation.Mapped host -> {
-                Optional<Boolean> hasEpmd =
+                Answer hasEpmd =
                         MappedHosts.mayHaveEpmd(host)
                                 ? check(new ResolverCheck.HasEpmd(mapped, host))
-                                : Optional.of(false);
-                if (hasEpmd.isEmpty()) {
+                                : Answer.NO;
+                if (hasEpmd == Answer.PENDING) {
                     pending.add(key);
                 }
                 // After a restart, assign the alias again at once, because nodes may already use
                 // it.
                 boolean hadAlias = before.addresses(key).stream().anyMatch(HostAliases::isAlias);
-                yield hasEpmd.isPresent() || hadAlias
-                        ? List.of(mapped.address(host, hasEpmd.orElse(false)))
+                yield hasEpmd != Answer.PENDING || hadAlias
+                        ? List.of(mapped.address(host, hasEpmd == Answer.YES))
                         : before.addresses(key);
             }
         };
@@ -457,14 +457,16 @@ public final class HostsSelection {
                 mesh.table());
     }
 
-    private Optional<Boolean> resolves(String name) {
+    private Answer resolves(String name) {
         String key = DomainNames.lower(name);
-        boolean isKnown = !system.addresses(key).isEmpty();
-        return Optional.of(isKnown).filter(_ -> isKnown || !system.isPending(key));
+        if (!system.addresses(key).isEmpty()) {
+            return Answer.YES;
+        }
+        return system.isPending(key) ? Answer.PENDING : Answer.NO;
     }
 
-    private Optional<Boolean> check(ResolverCheck check) {
-        return checks.apply(check).map(BackgroundChecks.Result::isYes);
+    private Answer check(ResolverCheck check) {
+        return Answer.of(checks.apply(check).map(BackgroundChecks.Result::isYes));
     }
 
     /// Whether a name is known only as the host part of registered nodes.

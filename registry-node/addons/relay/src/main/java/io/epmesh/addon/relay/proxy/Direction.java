@@ -456,14 +456,22 @@ final class Direction {
                         && !isStalled()
                         && to != null
                         && takesMore(to)
-                        && queuedBytes
-                                < (isStream || stage == Stage.WITHHELD
-                                        ? MAX_DELAYED_BYTES
-                                        : maxQueuedBytes)
-                        && (heldBytes == 0 || stage == Stage.WITHHELD || !held.isFull());
+                        && queueHasRoom()
+                        && hasMemory();
         if (from.config().isAutoRead() != wanted) {
             from.config().setAutoRead(wanted);
         }
+    }
+
+    private boolean queueHasRoom() {
+        return queuedBytes
+                < (isStream || stage == Stage.WITHHELD ? MAX_DELAYED_BYTES : maxQueuedBytes);
+    }
+
+    /// When the relay's memory is full, only a direction that holds nothing, or whose handshake is
+    /// still being checked, keeps reading.
+    private boolean hasMemory() {
+        return heldBytes == 0 || stage == Stage.WITHHELD || !held.isFull();
     }
 
     /// Drops the queued data.
