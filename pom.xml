@@ -324,6 +324,12 @@
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
       </dependency>
+      <!-- Caffeine and Selenium ask for different versions. -->
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${errorprone.version}</version>
+      </dependency>
       <!-- AssertJ and Selenium ask for different versions. -->
       <dependency>
         <groupId>net.bytebuddy</groupId>

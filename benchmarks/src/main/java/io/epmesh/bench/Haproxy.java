@@ -28,7 +28,7 @@ final class Haproxy {
                 .formatted(from, key, key, to);
     }
 
-    /// Writes a configuration with these `listen` sections, and returns the command that runs it.
+    /// Writes a configuration with the sections in `listens`, and returns the command that runs it.
     static List<String> command(Path file, String listens) throws IOException {
         Files.writeString(
                 file,

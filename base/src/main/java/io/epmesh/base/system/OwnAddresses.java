@@ -128,7 +128,7 @@ public final class OwnAddresses {
         } catch (SocketException e) {
             return List.of(); // there are no interfaces, or one has just been removed
         }
-        return addresses;
+        return List.copyOf(addresses);
     }
 
     /// Removes the zone suffix, such as `%eth0`, that Java adds to each IPv6 address it lists. The

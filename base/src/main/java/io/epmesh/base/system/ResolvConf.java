@@ -13,7 +13,7 @@ import java.util.Optional;
 /// The contents of `resolv.conf`. As in glibc and Erlang's resolver, the last `search` or `domain`
 /// line determines the search list.
 ///
-/// @param nameservers the values of the `nameserver` lines, in query order
+/// @param nameservers the addresses of the name servers, in query order
 /// @param search the domains that are appended to an unqualified name, in order
 /// @param domain the value of the `domain` line, which Erlang uses to complete long node names
 public record ResolvConf(List<String> nameservers, List<String> search, Optional<String> domain) {

@@ -74,7 +74,7 @@ public final class SocketHolders {
         } catch (IOException | DirectoryIteratorException e) {
             return List.of(); // not Linux
         }
-        return holders;
+        return List.copyOf(holders);
     }
 
     /// The command lines of the processes that hold some sockets, by inode. Processes that we may
@@ -96,7 +96,7 @@ public final class SocketHolders {
         } catch (IOException | DirectoryIteratorException e) {
             return Map.of(); // not Linux
         }
-        return found;
+        return Map.copyOf(found);
     }
 
     /// The descriptors of a process's sockets, by inode. Empty if we may not see them or the
@@ -116,7 +116,7 @@ public final class SocketHolders {
         } catch (IOException | DirectoryIteratorException e) {
             return Map.of();
         }
-        return found;
+        return Map.copyOf(found);
     }
 
     /// The subset of `inodes` among the first `descriptors` descriptors of a process.

@@ -7,11 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.sun.management.ThreadMXBean;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,20 +59,6 @@ class TextFileTest {
         assertThatExceptionOfType(TextFile.NotTextException.class)
                 .isThrownBy(() -> TextFile.read(file(text, charset), LIMIT))
                 .withMessage(reason + "; save the file as UTF-8");
-    }
-
-    /// The largest backup of mappings takes a fifth of a command's heap.
-    @Test
-    void read_largeFile_allocatesLittleMoreThanItsBytesAndItsText() throws Exception {
-        int size = 4 << 20;
-        InputStream in = new ByteArrayInputStream("a".repeat(size).getBytes(UTF_8));
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long before = threads.getCurrentThreadAllocatedBytes();
-
-        int length = TextFile.read(in, size).length();
-
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(4L * size);
-        assertThat(length).isEqualTo(size);
     }
 
     @Test

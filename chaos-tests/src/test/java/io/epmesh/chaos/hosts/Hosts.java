@@ -257,7 +257,7 @@ public final class Hosts implements AutoCloseable {
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }
-        return names;
+        return List.copyOf(names);
     }
 
     static void removeTree(Path top) throws IOException {

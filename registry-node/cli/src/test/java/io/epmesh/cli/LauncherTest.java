@@ -237,7 +237,7 @@ class LauncherTest {
         sockets.add(socket("127.0.0.1", epmd.port()));
         sockets.add(socket("::1", epmd.port()));
         epmd.addresses().forEach(it -> sockets.add(new InetSocketAddress(it, epmd.port())));
-        return sockets;
+        return Set.copyOf(sockets);
     }
 
     private static InetSocketAddress socket(String address, int port) {

@@ -102,7 +102,7 @@ public final class Rehearsal {
                             .filter(it -> !replaced.contains(it.subject()))
                             .forEach(all::add);
         }
-        return all;
+        return List.copyOf(all);
     }
 
     private List<Obstacle> steps(Optional<Path> config, CheckRequest request)

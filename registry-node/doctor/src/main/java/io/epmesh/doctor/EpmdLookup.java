@@ -96,7 +96,8 @@ record EpmdLookup(RouteProber prober, MeshKnowledge known, Inspector inspector) 
                 inspector.isOwn(host) ? inspector.bound(prober.epmdPort) : List.of();
         if (!bound.isEmpty()
                 && bound.stream().noneMatch(it -> it.isAnyLocalAddress() || it.equals(host))) {
-            return "that port listens only on %s: add %s to epmd-address, or to ListenStream of epmesh.socket if systemd holds it; or %s"
+            return ("that port listens only on %s: add %s to epmd-address, or to ListenStream"
+                            + " of epmesh.socket if systemd holds it; or %s")
                     .formatted(
                             bound.stream().map(Addresses::text).collect(Collectors.joining(", ")),
                             Addresses.text(host),

@@ -277,7 +277,8 @@ final class NodeCheck {
             return listen + (isCarried() ? "" : ", and open its port to this host");
         }
         if (known.address().filter(RouteProber::isIpv6).isPresent()) {
-            return "a node listens on IPv6 only with -proto_dist inet6_tcp or inet6_tls; if it has that flag, %s, and open its port"
+            return ("a node listens on IPv6 only with -proto_dist inet6_tcp or inet6_tls;"
+                            + " if it has that flag, %s, and open its port")
                     .formatted(listen);
         }
         if (isLocalNode) {

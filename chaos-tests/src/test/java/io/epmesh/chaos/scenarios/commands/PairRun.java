@@ -34,7 +34,7 @@ final class PairRun {
 
     /// The results of the ping, of `epmesh:diagnose/1` and of `doctor`.
     ///
-    /// @param verdict the result of `diagnose`: `ok`, `pang` or `unknown`
+    /// @param verdict the result of `diagnose`: ok, pang or unknown
     /// @param cause the cause that `diagnose` names; empty for `ok`
     /// @param text the explanation from `diagnose`
     record Answers(boolean pong, String verdict, String cause, String text, Finished doctor) {}

@@ -96,7 +96,7 @@ final class StackSources {
         }
         List<InetSocketAddress> named = new ArrayList<>();
         entries.forEach(it -> named.add(socketAddress(it.getPhysicalAddr())));
-        return named;
+        return List.copyOf(named);
     }
 
     /// Reads a list through the protected method `readAll`. The public `findMembers` would also
@@ -121,7 +121,7 @@ final class StackSources {
             }
             answer.forEach(it -> named.add(socketAddress(it)));
         }
-        return named;
+        return List.copyOf(named);
     }
 
     /// Leaves out the ports after this peer's own, which `port_range` has added.

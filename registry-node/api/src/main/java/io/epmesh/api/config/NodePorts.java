@@ -27,7 +27,7 @@ public record NodePorts(String node, int first, int last) {
         } catch (IOException | DirectoryIteratorException notLinux) {
             return List.of();
         }
-        return found;
+        return List.copyOf(found);
     }
 
     private static Optional<NodePorts> read(Path process) {

@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
 public final class SocketOverride {
     private SocketOverride() {}
 
+    /// Compares the settings with the sockets.
+    ///
     /// @param sockets where the socket unit listens; empty if the peer opens the port itself
     public static List<Obstacle> of(Configuration peer, List<InetSocketAddress> sockets) {
         List<Obstacle> found = new ArrayList<>();

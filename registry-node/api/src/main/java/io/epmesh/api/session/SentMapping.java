@@ -19,6 +19,8 @@ public record SentMapping(
                 request.node().toString(), request.value(), request.address(), request.target());
     }
 
+    /// Validates the fields.
+    ///
     /// @throws IllegalArgumentException if a field is invalid
     public MappingRequest checked() {
         return new MappingRequest(FullName.parse(node), value, address, target);

@@ -44,7 +44,7 @@ record MappingReach(List<Setting> settings, List<PeerEntry> peers, EpmdResolutio
         if (!overrides) {
             lines.add(hiddenNote(node));
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     /// The note for a node that is not known to be registered.

@@ -1,12 +1,18 @@
 package io.epmesh.cli.mappings;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import io.epmesh.base.files.TextFile;
 import io.epmesh.cli.mappings.MappingFile.Row;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MappingValue;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -148,5 +154,19 @@ class MappingFileTest {
         String entry = "{\"node\": \"app@db1\", \"host\": \"10.0.0.8\", \"port\": 9100}";
         String text = "[" + (entry + ",\n ").repeat(4_999) + entry + "]";
         assertThat(read(text)).hasSize(5_000).containsOnly(at("10.0.0.8"));
+    }
+
+    /// The largest backup of mappings takes a fifth of a command's heap.
+    @Test
+    void read_largeFile_allocatesLittleMoreThanItsBytesAndItsText() throws Exception {
+        int size = 4 << 20;
+        InputStream in = new ByteArrayInputStream("a".repeat(size).getBytes(UTF_8));
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        int length = TextFile.read(in, size).length();
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(4L * size);
+        assertThat(length).isEqualTo(size);
     }
 }

@@ -71,7 +71,7 @@ final class OrphanCheckResults {
         }
         Set<Key> skipped = new HashSet<>(goneAt.keySet());
         skipped.removeIf(node -> now - goneAt.getOrDefault(node, now) < RECENT_NANOS);
-        return skipped;
+        return Set.copyOf(skipped);
     }
 
     /// Whether witnesses probe a node.

@@ -100,7 +100,8 @@ class InteractionTest extends DashboardFixture {
                     "#said li:first-child",
                     token.equals(TOKEN)
                             ? "Cut."
-                            : "Error: not authorized: that is not the token in this peer’s operator-file");
+                            : "Error: not authorized: that is not the token in this"
+                                    + " peer’s operator-file");
             assertDialogs(0);
         }
         browser.leave(); // the browser logs the answers 403

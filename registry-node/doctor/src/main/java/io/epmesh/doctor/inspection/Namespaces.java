@@ -69,7 +69,7 @@ public record Namespaces(Path proc) {
             return List.of();
         }
         nodes.sort(Comparator.comparingLong(Node::process));
-        return nodes;
+        return List.copyOf(nodes);
     }
 
     private static boolean isErlang(Path process) {
