@@ -83,6 +83,7 @@ public final class Daemon implements Core.Hooks {
         Consumer<Throwable> onBug = lifetime::stopForBug;
         TunnelKey tunnelKey = TunnelKey.of(key);
         RegistryParts registry = RegistryParts.of(configuration, tls::client, onBug, deadlines);
+        key.ifPresent(registry.network()::describeKey);
         LookupParts lookups = LookupParts.of(registry);
         Replication replication = registry.replication();
         relay = new RelayAddon(registry, lookups.resolver(), tunnelKey);

@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 ///
 /// ```
 /// | epmdPort 16 | version | gossipAddress | hosts: count 16, texts | advertise: the same |
-/// | relayPort 16 | flags 8: 1 do not probe nodes, 4 the next line is present,
-///                           16 the last line is present |
+/// | relayPort 16 | flags 8: 1 do not probe nodes, and 4, 16 and 32 for the next lines |
 /// | addresses: count 16, texts | peers with the same name: count 32, ids of 128 |
 /// | other addresses: count 16, texts |
+/// | keys: count 16, texts |
 /// ```
 ///
 /// A text is a 16-bit length and UTF-8. The file `members` keeps descriptions of earlier releases,
@@ -36,6 +36,8 @@ import java.util.stream.Stream;
 ///   coexisted with this peer, so none of them may later be treated as its replacement
 /// @param otherAddresses the host's addresses in other networks than that of `advertise`. A node is
 ///   reached at one of them if its host part resolves to it. Empty if the user has chosen a network
+/// @param keys the fingerprints of the keys that it trusts, first the one that it presents. Empty
+///   if it has no key, or is too old to tell
 public record PeerDescription(
         int epmdPort,
         String version,
@@ -46,12 +48,14 @@ public record PeerDescription(
         boolean asksNodes,
         List<String> addresses,
         List<PeerId> sameNamePeers,
-        List<String> otherAddresses) {
+        List<String> otherAddresses,
+        List<String> keys) {
     public static final Key KEY = Key.DESCRIPTION;
 
     private static final int DO_NOT_ASK = 1;
     private static final int HAS_LISTS = 4;
     private static final int HAS_OTHER_ADDRESSES = 16;
+    private static final int HAS_KEYS = 32;
 
     /// COMPAT(0.9.0): without these flags, its commands report this peer's relay as too old.
     private static final int RELAY_IS_CURRENT = 2 | 8;
@@ -62,6 +66,7 @@ public record PeerDescription(
         addresses = List.copyOf(addresses);
         sameNamePeers = List.copyOf(sameNamePeers);
         otherAddresses = List.copyOf(otherAddresses);
+        keys = List.copyOf(keys);
         if (hosts.isEmpty() || advertise.isEmpty()) {
             throw new IllegalArgumentException(
                     "hosts: %s, advertise: %s (expected: at least one of each)"
@@ -84,6 +89,7 @@ public record PeerDescription(
                 advertise,
                 0,
                 true,
+                List.of(),
                 List.of(),
                 List.of(),
                 List.of());
@@ -118,7 +124,8 @@ public record PeerDescription(
         Bytes all =
                 encode(
                         (addresses.isEmpty() && sameNamePeers.isEmpty() ? 0 : HAS_LISTS)
-                                | (otherAddresses.isEmpty() ? 0 : HAS_OTHER_ADDRESSES));
+                                | (otherAddresses.isEmpty() ? 0 : HAS_OTHER_ADDRESSES)
+                                | (keys.isEmpty() ? 0 : HAS_KEYS));
         return all.length() <= Limits.VALUE_BYTES ? all : encode(0);
     }
 
@@ -134,6 +141,9 @@ public record PeerDescription(
         }
         if ((lists & HAS_OTHER_ADDRESSES) != 0) {
             write(out, otherAddresses);
+        }
+        if ((lists & HAS_KEYS) != 0) {
+            write(out, keys);
         }
         return out.toBytes();
     }
@@ -163,7 +173,8 @@ public record PeerDescription(
                 (flags & DO_NOT_ASK) == 0,
                 (flags & HAS_LISTS) == 0 ? List.of() : read(in, "addresses"),
                 (flags & HAS_LISTS) == 0 ? List.of() : in.list("namesakes", PeerId::read),
-                (flags & HAS_OTHER_ADDRESSES) == 0 ? List.of() : read(in, "other addresses"));
+                (flags & HAS_OTHER_ADDRESSES) == 0 ? List.of() : read(in, "other addresses"),
+                (flags & HAS_KEYS) == 0 ? List.of() : read(in, "keys"));
     }
 
     /// Writes a list with a 16-bit count. `FieldWriter.list` would write a 32-bit count.
@@ -189,6 +200,7 @@ public record PeerDescription(
         private List<String> addresses;
         private List<PeerId> sameNamePeers;
         private List<String> otherAddresses;
+        private List<String> keys;
 
         private Builder(PeerDescription original) {
             epmdPort = original.epmdPort();
@@ -201,6 +213,7 @@ public record PeerDescription(
             addresses = original.addresses();
             sameNamePeers = original.sameNamePeers();
             otherAddresses = original.otherAddresses();
+            keys = original.keys();
         }
 
         public Builder epmdPort(int epmdPort) {
@@ -248,6 +261,11 @@ public record PeerDescription(
             return this;
         }
 
+        public Builder keys(List<String> keys) {
+            this.keys = keys;
+            return this;
+        }
+
         public PeerDescription build() {
             return new PeerDescription(
                     epmdPort,
@@ -259,7 +277,8 @@ public record PeerDescription(
                     asksNodes,
                     addresses,
                     sameNamePeers,
-                    otherAddresses);
+                    otherAddresses,
+                    keys);
         }
     }
 }

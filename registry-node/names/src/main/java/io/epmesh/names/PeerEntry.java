@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 /// @param self whether this row describes the listing peer
 /// @param relayPort its relay's port, on the host of `gossipAddress`; 0 if it has no relay
 /// @param otherAddresses see [PeerDescription#alternativeAddresses]
+/// @param keys see [PeerDescription#keys]
 public record PeerEntry(
         String id,
         List<String> hosts,
@@ -37,7 +38,8 @@ public record PeerEntry(
         Optional<Duration> lastHeard,
         boolean self,
         int relayPort,
-        List<String> otherAddresses) {
+        List<String> otherAddresses,
+        List<String> keys) {
 
     public PeerEntry {
         if (id.length() != 32 || !id.chars().allMatch(PeerEntry::isHexDigit)) {
@@ -50,9 +52,10 @@ public record PeerEntry(
         hosts = List.copyOf(hosts);
         advertise = List.copyOf(advertise);
         otherAddresses = List.copyOf(otherAddresses);
+        keys = List.copyOf(keys);
     }
 
-    /// Describes a peer whose nodes are reached only at its advertised address.
+    /// Describes a peer without a key, whose nodes are reached only at its advertised address.
     public PeerEntry(
             String id,
             List<String> hosts,
@@ -79,6 +82,7 @@ public record PeerEntry(
                 lastHeard,
                 self,
                 relayPort,
+                List.of(),
                 List.of());
     }
 

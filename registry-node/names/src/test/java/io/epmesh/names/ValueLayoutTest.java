@@ -48,6 +48,14 @@ class ValueLayoutTest extends LayoutTableTest {
                     Optional.empty());
 
     @Test
+    void description_keys_areAppendedLast() {
+        PeerDescription more = PEER.toBuilder().keys(List.of("ab")).build();
+
+        assertThat(more.encode()).hasToString(withoutEnd(PEER.encode(), 1) + "2a" + "000100026162");
+        assertThat(PeerDescription.decode(more.encode())).hasValue(more);
+    }
+
+    @Test
     void description_addressesAndSameNamePeers_areAppendedIfTheyFit() {
         PeerDescription more =
                 PEER.toBuilder()

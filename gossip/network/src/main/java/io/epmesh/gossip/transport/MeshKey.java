@@ -30,8 +30,10 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.crypto.KDF;
 import javax.crypto.Mac;
 import javax.crypto.spec.HKDFParameterSpec;
@@ -201,6 +203,25 @@ public final class MeshKey {
     /// {@return whether a certificate is one of the mesh's}
     boolean trusts(X509Certificate shown) {
         return trusted.contains(shown);
+    }
+
+    /// Names the certificates for people: first the one that is presented, then the other trusted
+    /// ones in sorted order. A name is the start of a certificate's SHA-256 digest, and no secret.
+    public List<String> fingerprints() {
+        return Stream.concat(
+                        Stream.of(fingerprint(certificate)),
+                        trusted.stream().map(MeshKey::fingerprint).sorted())
+                .distinct()
+                .toList();
+    }
+
+    private static String fingerprint(X509Certificate certificate) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
+            return HexFormat.of().formatHex(digest, 0, 4);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("cannot digest a certificate that was decoded", e);
+        }
     }
 
     /// {@return a proof that a holder of this key made `data`}

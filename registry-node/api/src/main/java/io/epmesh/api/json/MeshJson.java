@@ -169,6 +169,9 @@ public final class MeshJson {
         if (peer.lastHeard().isPresent()) {
             json.writeNumberProperty("lastHeardMs", peer.lastHeard().get().toMillis());
         }
+        if (!peer.keys().isEmpty()) {
+            array(json, "keys", peer.keys(), JsonGenerator::writeString);
+        }
         json.writeBooleanProperty("self", peer.self());
         json.writeEndObject();
     }

@@ -163,7 +163,8 @@ final class EntryCodec {
                     .optional(peer.lastHeard().map(Duration::toMillis), FieldWriter::i64)
                     .bool(peer.self())
                     .u16(peer.relayPort())
-                    .list(peer.otherAddresses(), FieldWriter::string);
+                    .list(peer.otherAddresses(), FieldWriter::string)
+                    .list(peer.keys(), FieldWriter::string);
         });
     }
 
@@ -188,7 +189,8 @@ final class EntryCodec {
                                 f.hasMore() ? f.u16("relayPort") : 0,
                                 f.hasMore()
                                         ? f.list("otherAddresses", g -> g.string("address"))
-                                        : List.of()));
+                                        : List.of(),
+                                f.hasMore() ? f.list("keys", g -> g.string("key")) : List.of()));
     }
 
     static void status(FieldWriter out, Status status) {

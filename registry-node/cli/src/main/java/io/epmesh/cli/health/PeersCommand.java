@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// The command `peers`.
@@ -37,6 +38,7 @@ public final class PeersCommand implements Command {
     public int run() throws IOException {
         return peer.query(client -> {
             List<PeerEntry> peers = client.peers();
+            Optional<String> keyDifferences = KeyDifferences.of(peers);
             Table table =
                     new Table(
                             "PEER",
@@ -48,6 +50,7 @@ public final class PeersCommand implements Command {
                             "VERSION",
                             "NAMES",
                             "LAST HEARD",
+                            "KEYS",
                             "");
             for (PeerEntry entry : NaturalOrder.peers(peers)) {
                 table.row(
@@ -62,9 +65,12 @@ public final class PeersCommand implements Command {
                         entry.version(),
                         "" + entry.names(),
                         heard(entry),
+                        keyDifferences.isPresent() ? String.join(",", entry.keys()) : "",
                         entry.self() ? "(this peer)" : "");
             }
             peer.print(table, out -> MeshJson.peers(out, peers));
+            keyDifferences.ifPresent(
+                    it -> peer.terminal().error("warning: " + Table.printable(it)));
             return ExitCode.OK;
         });
     }

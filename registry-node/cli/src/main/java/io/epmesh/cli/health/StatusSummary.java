@@ -150,6 +150,7 @@ record StatusSummary(
                                 .flatMap(it ->
                                         SoftwareVersion.tooOld(it.name(), it.version()).stream())
                                 .map(it -> it + ": " + SoftwareVersion.UPGRADE_ADVICE),
+                        KeyDifferences.of(peers).stream(),
                         own.unwritten().stream().map(UnwrittenFile::sentence),
                         own.configurationProblems().stream().map(ConfigurationProblem::sentence))
                 .flatMap(it -> it)

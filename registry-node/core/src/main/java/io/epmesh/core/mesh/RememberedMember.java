@@ -7,6 +7,7 @@ import io.epmesh.names.PeerEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -86,6 +87,8 @@ record RememberedMember(
                 0,
                 Optional.empty(),
                 false,
-                description.relayPort());
+                description.relayPort(),
+                List.of(),
+                description.keys());
     }
 }

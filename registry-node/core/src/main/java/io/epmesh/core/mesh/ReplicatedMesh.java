@@ -462,7 +462,8 @@ public final class ReplicatedMesh implements Mesh {
                 isSelf ? Optional.of(Duration.ZERO) : replication.running().silence(owner.id()),
                 isSelf,
                 description.map(PeerDescription::relayPort).orElse(0),
-                description.map(PeerDescription::alternativeAddresses).orElse(List.of()));
+                description.map(PeerDescription::alternativeAddresses).orElse(List.of()),
+                description.map(PeerDescription::keys).orElse(List.of()));
     }
 
     private CompletionStage<WriteOutcome> put(

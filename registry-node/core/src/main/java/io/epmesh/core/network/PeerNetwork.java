@@ -75,6 +75,11 @@ public final class PeerNetwork {
         keyListeners.add(listener);
     }
 
+    /// Publishes which keys this peer presents and trusts.
+    public void describeKey(MeshKey key) {
+        nodes.describe(it -> it.toBuilder().keys(key.fingerprints()).build());
+    }
+
     public Optional<MeshNetwork> current() {
         return network;
     }
@@ -142,7 +147,11 @@ public final class PeerNetwork {
 
     /// Creates the gossip network for one identity (peer id and incarnation).
     public Network create(Identity identity) {
-        Consumer<MeshKey> onNewKey = key -> keyListeners.forEach(it -> it.accept(key));
+        Consumer<MeshKey> onNewKey =
+                key -> {
+                    describeKey(key);
+                    keyListeners.forEach(it -> it.accept(key));
+                };
         Configuration.Gossip gossip = configuration.gossip();
         NetworkSettings settings =
                 new NetworkSettings(

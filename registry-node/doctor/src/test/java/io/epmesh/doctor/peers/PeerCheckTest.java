@@ -121,7 +121,8 @@ final class PeerCheckTest {
                         h2.lastHeard(),
                         h2.self(),
                         h2.relayPort(),
-                        List.of("198.51.100.2"));
+                        List.of("198.51.100.2"),
+                        List.of());
         FakeInspector inspector = new FakeInspector();
         inspector.hosts.put("h2", InetAddress.ofLiteral("198.51.100.2"));
 
