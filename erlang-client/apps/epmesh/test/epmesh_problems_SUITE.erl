@@ -11,7 +11,7 @@
 -import(epmesh_world, [call/2, until/1]).
 
 all() ->
-    [problems_areLoggedOnce_andShownWhileTheyLast].
+    [problems_areLoggedOnce_andShownWhileTheyLast, ipv4Node_onAnIpv6Host_logsThatOnce].
 
 suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
@@ -52,6 +52,17 @@ problems_areLoggedOnce_andShownWhileTheyLast(Config) ->
         count(Output, <<"auto-connect">>) =:= 0 orelse Output
     end),
     ?assertEqual(<<>>, epmesh_world:synced_log(First)).
+
+ipv4Node_onAnIpv6Host_logsThatOnce(Config) ->
+    {Dir, Port} = {?config(priv_dir, Config), epmesh_world:free_port()},
+    Flags = ["--gossip-port", "0", "--host-name", "h", "--advertise", "2001:db8::1"],
+    _ = epmesh_world:peer(Dir, Port, Flags, []),
+    Node = epmesh_world:node(Dir, four, #{port => Port, host => "h"}),
+    Text = <<"four@h listens only on IPv4">>,
+    until(fun() -> logged(Node, Text) > 0 end),
+    check = call(Node, {erlang, send, [epmesh_name_status, check]}),
+    _ = call(Node, {sys, get_state, [epmesh_name_status, ?HANG]}),
+    ?assertEqual(1, logged(Node, Text)).
 
 doctor(Port) ->
     Command = filename:join(epmesh_tree:root(), "bin/epmesh"),

@@ -234,6 +234,7 @@ by_winner(_, _Peer, _Before) ->
 report(Before, {published, _}, Node) ->
     report(Before, member, Node);
 report(unknown, member, Node) ->
+    ok = report_family(epmesh_self:listener(), epmesh_directory:lookup_at_peer(Node)),
     report_unreachable(Node);
 report({doubtful, _}, member, _Node) ->
     ok;
@@ -262,6 +263,24 @@ report(_, {refused, Code, Text}, _Node) ->
         "finds this one, and it connects to none by itself. ~s",
         [epmesh_connector:describe(), Text, remedy(Code)]
     ).
+
+%% A host that advertises only IPv6 lists its nodes there, whatever they listen on.
+report_family(#{family := inet, node := Node}, {ok, #{address := Listed} = Entry}) ->
+    Addresses = [Listed | maps:get(other_addresses, Entry, [])],
+    IsIpv6 = fun(Address) -> is_tuple(Address) andalso tuple_size(Address) =:= 8 end,
+    IsLocal = epmesh_text:means_loopback(lists:last(binary:split(Node, <<"@">>))),
+    case lists:all(IsIpv6, Addresses) andalso not IsLocal of
+        true ->
+            logger:warning(
+                "epmesh: ~ts listens only on IPv4, but its host advertises only IPv6, so other "
+                "hosts cannot connect to it. Start it with \"epmesh env --client --ipv6\".",
+                [Node]
+            );
+        false ->
+            ok
+    end;
+report_family(_Listener, _Entry) ->
+    ok.
 
 report_unreachable(Node) ->
     Interface = application:get_env(kernel, inet_dist_use_interface, any),

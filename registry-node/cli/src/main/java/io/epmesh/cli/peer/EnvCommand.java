@@ -66,7 +66,7 @@ public final class EnvCommand implements Command {
                         List.of("--tls"),
                         "nodes encrypt their connections with this host's certificate",
                         () -> tls = true)
-                .flag(List.of("--ipv6"), "with --tls: nodes connect over IPv6", () -> ipv6 = true)
+                .flag(List.of("--ipv6"), "nodes connect over IPv6", () -> ipv6 = true)
                 .note(
                         "Without --client, nodes only learn the mesh's host names. They cannot reach a mapped node whose host is in DNS but has no epmd. Either way, only nodes that start afterwards in this shell are affected.")
                 .note(
@@ -94,10 +94,6 @@ public final class EnvCommand implements Command {
     }
 
     private int tryToPrint() throws IOException {
-        if (ipv6 && !tls) {
-            peer.terminal().error("--ipv6 needs --tls. In clear text, use -proto_dist inet6_tcp");
-            return ExitCode.USAGE;
-        }
         try {
             // A node may start before its peer. Then the configuration says where the peer will be.
             HostFacts host = HostFacts.read(environment());
@@ -150,15 +146,17 @@ public final class EnvCommand implements Command {
             if (client) {
                 variables.putAll(ClientVariables.of(environment()));
             }
+            Map<String, String> soFar = new HashMap<>(environment());
+            soFar.putAll(variables);
             if (tls) {
-                Map<String, String> soFar = new HashMap<>(environment());
-                soFar.putAll(variables);
                 variables.putAll(
                         ErlFlags.variables(
                                 configuration,
                                 peer.dataDir(host),
                                 ipv6 || hasOnlyIpv6(host),
                                 soFar));
+            } else if (ipv6) {
+                variables.putAll(ErlFlags.forIpv6(soFar));
             }
         } catch (IOException e) {
             peer.terminal().error(String.valueOf(e.getMessage()));
@@ -173,7 +171,7 @@ public final class EnvCommand implements Command {
             if (!configuration.dataDir().equals(peer.dataDir(host))) {
                 checkOwner(configuration.dataDir());
             }
-        } else if (!(tls || client) || extended != null) {
+        } else if (!(tls || client || ipv6) || extended != null) {
             peer.terminal()
                     .error(
                             "the peer has no DNS port: it is off, or was taken at the start."

@@ -116,6 +116,21 @@ class EnvCommandTest {
         }
     }
 
+    @Test
+    void ipv6_addsItsProtocolOnce_andReplacesNoOther(@TempDir Path home) throws Exception {
+        assertThat(env(home, Map.of("ERL_AFLAGS", "+S 1", "EPMESH_DNS", "off"), "--ipv6")).isZero();
+        assertThat(exported()).containsEntry("ERL_AFLAGS", "-proto_dist inet6_tcp +S 1");
+
+        Map<String, String> set = Map.of("ERL_FLAGS", "-proto_dist inet6_tcp", "EPMESH_DNS", "off");
+        assertThat(env(home, set, "--ipv6")).isZero();
+        assertThat(text()).doesNotContain("proto_dist");
+
+        printed.reset();
+        Map<String, String> tls = Map.of("ERL_AFLAGS", "-proto_dist inet_tls");
+        assertThat(env(home, tls, "--ipv6")).isEqualTo(ExitCode.NO);
+        assertThat(text()).contains("Add --tls").doesNotContain("export");
+    }
+
     /// What a successful `env` prints next to a peer with this data directory.
     ///
     /// @param named the value of `EPMESH_DATA_DIR`; empty for none

@@ -123,6 +123,24 @@ public final class ErlFlags {
         return variables;
     }
 
+    /// Returns the variables that make a node use IPv6 without TLS; none if they are set already.
+    ///
+    /// @throws IOException if the environment asks for another protocol, which may be TLS
+    public static Map<String, String> forIpv6(Map<String, String> environment) throws IOException {
+        List<String> protocols = protocols(environment);
+        for (String protocol : protocols) {
+            if (!protocol.startsWith("inet6_")) {
+                throw new IOException(
+                        "--ipv6: this shell has -proto_dist %s, and Erlang accepts only one. %s"
+                                .formatted(
+                                        protocol,
+                                        protocol.endsWith("_tls") ? "Add --tls" : "Remove it"));
+            }
+        }
+        String flags = "-proto_dist inet6_tcp " + environment.getOrDefault(AFLAGS, "");
+        return protocols.isEmpty() ? Map.of(AFLAGS, flags.strip()) : Map.of();
+    }
+
     /// {@return variables that keep any distributed node from starting} They are for when `epmesh
     /// env --tls` fails: a shell that evaluates the command's output continues after the failure,
     /// and would otherwise start its node in clear text.
