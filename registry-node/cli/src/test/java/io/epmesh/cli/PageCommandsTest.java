@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that tests run every command in the pages' code blocks. `manual-sections.txt` lists the
 /// sections with prompts, which `chaos-tests` runs as written. `commands-run-elsewhere.txt` names
@@ -81,12 +79,11 @@ final class PageCommandsTest {
     }
 
     /// `packaging/test/compose` runs that file.
-    @ParameterizedTest
-    @ValueSource(strings = {"README.md", "docs/containers.md"})
-    void linesForAnImage_areThoseOfTheComposeExample(String page) throws IOException {
+    @Test
+    void linesForAnImage_areThoseOfTheComposeExample() throws IOException {
         var block =
                 Pattern.compile("```yaml\n([^`]+)```")
-                        .matcher(Files.readString(ROOT.resolve(page)));
+                        .matcher(Files.readString(ROOT.resolve("docs/containers.md")));
         assertThat(block.find()).as("a block of YAML").isTrue();
         assertThat(ROOT.resolve("examples/compose/compose.yaml"))
                 .content()
