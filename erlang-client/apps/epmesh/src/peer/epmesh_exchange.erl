@@ -86,17 +86,29 @@ running_on_this_host(Peers) ->
     Own = lists:flatmap(OwnAt, Ports),
     [Peer || Peer <- Peers, lists:member(Peer, Own)].
 
-%% Whether a peer listens at this port of loopback. A plain epmd does not answer the hello.
+%% Whether a peer listens at this port of loopback. Erlang's epmd would log a hello as garbage, so a
+%% registration comes first: an epmd accepts a name with an @ without a word, and a peer refuses it.
 -spec has_peer_at(inet:port_number()) -> boolean().
 has_peer_at(Port) ->
+    Name = iolist_to_binary([
+        "epmesh-", integer_to_list(erlang:unique_integer([positive])), $@, os:getpid()
+    ]),
+    Alive = <<$x, 0:16, $H, 0, 6:16, 5:16, (byte_size(Name)):16, Name/binary, 0:16>>,
+    case ask_loopback(Port, [<<(byte_size(Alive)):16>>, Alive]) of
+        {ok, <<_Tag, 0, _Creation/bits>>} -> false;
+        {ok, _Refusal} -> element(1, ask_loopback(Port, epmesh_codec:hello(<<>>, <<>>))) =:= ok;
+        {error, _} -> false
+    end.
+
+ask_loopback(Port, Request) ->
     case gen_tcp:connect({127, 0, 0, 1}, Port, [inet, binary, {active, false}], ms(local_answer)) of
         {ok, Socket} ->
-            _ = gen_tcp:send(Socket, epmesh_codec:hello(<<>>, <<>>)),
-            {Result, _} = gen_tcp:recv(Socket, 0, ms(local_answer)),
+            _ = gen_tcp:send(Socket, Request),
+            Answer = gen_tcp:recv(Socket, 0, ms(local_answer)),
             ok = gen_tcp:close(Socket),
-            Result =:= ok;
-        {error, _} ->
-            false
+            Answer;
+        {error, _} = Error ->
+            Error
     end.
 
 %% Like ask/3, but the connection stays open, and belongs to the caller.
