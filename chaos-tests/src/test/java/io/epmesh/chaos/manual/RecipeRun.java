@@ -64,6 +64,9 @@ public final class RecipeRun {
     /// What `eval` and `export` have exported on each host, as shell code.
     private final Map<Host, String> exported = new HashMap<>();
 
+    /// The part of that from `export`, which a later `eval` sees and keeps.
+    private final Map<Host, String> variables = new HashMap<>();
+
     /// Each of the hosts must have a [Workplace].
     public RecipeRun(Hosts hosts) {
         this.hosts = hosts;
@@ -183,14 +186,20 @@ public final class RecipeRun {
         }
         Matcher eval = EVAL.matcher(step.text());
         if (eval.matches()) {
+            String before = variables.getOrDefault(host, "");
             exported.put(
-                    host, Commands.run(Workplace.of(host).shell(eval.group(1))).orFail().out());
+                    host,
+                    before
+                            + Commands.run(Workplace.of(host).shell(before + eval.group(1)))
+                                    .orFail()
+                                    .out());
             if (eval.group(3) != null) {
                 start(host, exported.get(host) + eval.group(3));
             }
             return "";
         }
         if (step.text().startsWith("export ")) {
+            variables.merge(host, withAddresses(step.text()) + "\n", String::concat);
             exported.merge(host, withAddresses(step.text()) + "\n", String::concat);
             return "";
         }

@@ -176,7 +176,9 @@ final class ContainerRoutesTest {
         }
     }
 
-    /// Runs an escript in the first container that sends one message and ends.
+    /// Runs an escript in the first container that sends one message. It ends as soon as
+    /// distribution has written that, which the padding behind it shows. A VM that halts earlier
+    /// drops the message itself, in plain Erlang too.
     ///
     /// @param listenerMillis the timeout of its test connection to the relay's listener
     /// @return the address that distribution has dialled, and the number of streams
@@ -191,7 +193,16 @@ final class ContainerRoutesTest {
                     pong = net_adm:ping(sink@b0b),
                     {ok, {net_address, {Ip, _}, _, _, _}} = net_kernel:node_info(sink@b0b, address),
                     io:format("~s streams=~w", [inet:ntoa(Ip), map_get(streams, epmesh:info())]),
-                    {sink, sink@b0b} ! last.
+                    {_, Socket} = lists:keyfind(sink@b0b, 1, erlang:system_info(dist_ctrl)),
+                    {ok, [{_, Before}]} = inet:getstat(Socket, [send_oct]),
+                    {sink, sink@b0b} ! last,
+                    {nobody, sink@b0b} ! <<0:20000/unit:8>>,
+                    await_written(Socket, Before + 20000).
+                await_written(Socket, Bytes) ->
+                    case inet:getstat(Socket, [send_oct]) of
+                        {ok, [{_, Sent}]} when Sent >= Bytes -> ok;
+                        {ok, _} -> erlang:yield(), await_written(Socket, Bytes)
+                    end.
                 """
                         .formatted(++jobs, ebin));
         String flags =
