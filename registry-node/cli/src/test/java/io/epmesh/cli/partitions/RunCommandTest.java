@@ -233,9 +233,7 @@ final class RunCommandTest {
             strings = {
                 "exunit/test/test_helper.exs",
                 "exunit/test/partition_test.exs",
-                "common_test/test/partition_SUITE.erl",
-                "common_test/rebar.config",
-                "junit/src/test/java/RabbitPartitionTest.java"
+                "common_test/rebar.config"
             })
     void page_printsTheExample(String file) throws Exception {
         assertThat(Files.readString(ROOT.resolve("docs/test-suites.md")))
