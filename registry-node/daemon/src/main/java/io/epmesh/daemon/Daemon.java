@@ -12,7 +12,9 @@ import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.PortBase;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.SocketOverride;
+import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.disk.UnwrittenFile;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ClientUser;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.Core;
@@ -22,6 +24,7 @@ import io.epmesh.core.RegistryParts;
 import io.epmesh.core.epmd.EpmdDirectory;
 import io.epmesh.core.mesh.DataDirectory;
 import io.epmesh.core.mesh.Replication;
+import io.epmesh.core.network.PeerNetwork;
 import io.epmesh.core.session.SessionHooks;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.gossip.transport.MeshKey;
@@ -130,9 +133,28 @@ public final class Daemon implements Core.Hooks {
                     .forEach(it -> LOG.log(Level.WARNING, it.sentence()));
         }
         Ports ports = new Ports(epmd.port(), http.address());
-        StartMessages.log(LOG, core, ports, relay.cables().address());
+        logStart(ports);
         up.accept(ports);
         return lifetime.await(this::close);
+    }
+
+    private void logStart(Ports ports) {
+        ports.http()
+                .ifPresent(
+                        it -> LOG.log(Level.INFO, "the dashboard is at " + Addresses.httpUrl(it)));
+        Configuration.Gossip gossip = configuration.gossip();
+        if (gossip.key().isEmpty() && !gossip.insecure()) {
+            LOG.log(Level.INFO, Configuration.WITHOUT_KEY);
+        }
+        LOG.log(
+                Level.INFO,
+                "epmesh {0} is up: epmd port {1}, gossip {2}, http {3}, relay {4}, peer {5}",
+                SoftwareVersion.text(),
+                Integer.toString(ports.epmd()),
+                PeerNetwork.gossipSummary(configuration),
+                ports.http().map(Addresses::text).orElse("off"),
+                relay.cables().address().map(Addresses::text).orElse("off"),
+                core.registry.replication().identity().peer());
     }
 
     @Override
