@@ -1,6 +1,8 @@
 package io.epmesh.doctor;
 
+import io.epmesh.epmd.handshake.HandshakeResult;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 
 /// How a new node on this host can connect to another one.
 public sealed interface NodeRoute {
@@ -25,6 +27,17 @@ public sealed interface NodeRoute {
         MESH_TLS,
 
         /// The node uses TLS, and this host has no certificate that the node accepts.
-        OTHER_TLS
+        OTHER_TLS;
+
+        /// What a handshake shows; empty if no node has answered.
+        public static Optional<Encryption> of(HandshakeResult handshake) {
+            return switch (handshake) {
+                case HandshakeResult.Identified node ->
+                        Optional.of(node.usesTls() ? MESH_TLS : NONE);
+                case HandshakeResult.NotAllowed(boolean tls) -> Optional.of(tls ? MESH_TLS : NONE);
+                case HandshakeResult.Encrypted _ -> Optional.of(OTHER_TLS);
+                default -> Optional.empty();
+            };
+        }
     }
 }

@@ -47,14 +47,8 @@ final class RouteProber {
         }
 
         Optional<Encryption> encryption() {
-            if (handshake instanceof HandshakeResult.Encrypted) {
-                return Optional.of(Encryption.OTHER_TLS);
-            }
-            Optional<Boolean> usesTls =
-                    handshake instanceof HandshakeResult.NotAllowed(boolean tls)
-                            ? Optional.of(tls)
-                            : identity.map(Identified::usesTls);
-            return usesTls.map(it -> it ? Encryption.MESH_TLS : Encryption.NONE);
+            boolean isOtherNode = handshake instanceof Identified && identity.isEmpty();
+            return isOtherNode ? Optional.empty() : Encryption.of(handshake);
         }
     }
 

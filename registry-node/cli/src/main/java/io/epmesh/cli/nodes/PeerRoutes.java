@@ -84,21 +84,13 @@ record PeerRoutes(
     }
 
     private NodeRoute route(InetSocketAddress at, HandshakeResult answer) {
-        if (answer instanceof HandshakeResult.Identified identity) {
-            return isNode(identity)
-                    ? found(at, identity.usesTls())
-                    : new NodeRoute.Missing(
-                            "%s answers instead of %s".formatted(identity.fullName(), node));
+        if (answer instanceof HandshakeResult.Identified identity && !isNode(identity)) {
+            return new NodeRoute.Missing(
+                    "%s answers instead of %s".formatted(identity.fullName(), node));
         }
-        if (answer instanceof HandshakeResult.NotAllowed(boolean usesTls)) {
-            return found(at, usesTls);
-        }
-        return answer instanceof HandshakeResult.Encrypted
-                ? new NodeRoute.Found(at, false, Encryption.OTHER_TLS)
+        Optional<Encryption> encryption = Encryption.of(answer);
+        return encryption.isPresent()
+                ? new NodeRoute.Found(at, false, encryption.get())
                 : new NodeRoute.Missing("%s does not answer".formatted(node));
-    }
-
-    private static NodeRoute found(InetSocketAddress at, boolean usesTls) {
-        return new NodeRoute.Found(at, false, usesTls ? Encryption.MESH_TLS : Encryption.NONE);
     }
 }
