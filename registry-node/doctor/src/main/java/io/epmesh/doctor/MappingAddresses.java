@@ -25,7 +25,6 @@ final class MappingAddresses {
     static final int MAX_NAMES = 32;
 
     private static final String STEP = "mapping";
-    private static final int MAX_LISTED = 5;
     private static final Executor THREADS = Thread.ofPlatform().name("resolve").daemon()::start;
 
     private final int epmdPort;
@@ -65,13 +64,12 @@ final class MappingAddresses {
                                 answers.containsKey(hostOf(it)) || peerOf(hostOf(it)).isPresent())
                         .filter(it -> elsewhere(hostOf(it), it).isPresent())
                         .toList();
-        outdated.stream().limit(MAX_LISTED).forEach(this::reportOutdated);
-        if (outdated.size() > MAX_LISTED) {
-            results.note(
-                    STEP,
-                    "further mappings whose host is elsewhere: " + (outdated.size() - MAX_LISTED),
-                    "'epmesh doctor' names them when these are corrected");
-        }
+        results.reportFirst(
+                outdated,
+                this::reportOutdated,
+                STEP,
+                "mappings whose host is elsewhere",
+                "'epmesh doctor' names them when these are corrected");
         if (names.size() > MAX_NAMES) {
             results.skipped(
                     STEP,
@@ -179,10 +177,8 @@ final class MappingAddresses {
     }
 
     private void ask(String host) {
-        if (!answers.containsKey(host)) {
-            answers.put(
-                    host, CompletableFuture.supplyAsync(() -> inspector.resolve(host), THREADS));
-        }
+        answers.computeIfAbsent(
+                host, _ -> CompletableFuture.supplyAsync(() -> inspector.resolve(host), THREADS));
     }
 
     private Optional<PeerHosts.Host> peerOf(String host) {

@@ -9,7 +9,6 @@ import io.epmesh.doctor.inspection.Inspector;
 import io.epmesh.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -17,17 +16,14 @@ import java.util.stream.Stream;
 /// only the winning mapping. The winner may be correct, so conflicts are notes, not failures.
 record MappingConflicts(int epmdPort, Inspector inspector, CheckResults results) {
     private static final String STEP = "conflict";
-    private static final int MAX_LISTED = 5;
 
     void ofMesh() {
-        List<MappingEntry> conflicts = conflicts().toList();
-        conflicts.stream().limit(MAX_LISTED).forEach(this::report);
-        if (conflicts.size() > MAX_LISTED) {
-            results.note(
-                    STEP,
-                    "further names with several mappings: " + (conflicts.size() - MAX_LISTED),
-                    "'epmesh mappings' shows them");
-        }
+        results.reportFirst(
+                conflicts().toList(),
+                this::report,
+                STEP,
+                "names with several mappings",
+                "'epmesh mappings' shows them");
     }
 
     void ofNode(FullName node) {

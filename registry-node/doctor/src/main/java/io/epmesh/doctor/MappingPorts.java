@@ -22,7 +22,9 @@ record MappingPorts(Inspector inspector, CheckResults results) {
     static final int MAX_DIALLED = 128;
 
     private static final String STEP = "mapping";
-    private static final int MAX_LISTED = 5;
+    private static final String ADVICE =
+            "start the node or open its port, correct the mapping with 'epmesh add-node',"
+                    + " or remove it with 'epmesh remove-node'";
 
     /// Probes the mapped ports, and reports those that do not answer. Each probe has a platform
     /// thread, because it must close its socket without waiting behind other probes.
@@ -46,19 +48,12 @@ record MappingPorts(Inspector inspector, CheckResults results) {
                                         () -> problem(it), Thread.ofPlatform().name("dial")::start))
                         .toList();
         List<String> problems = dials.stream().flatMap(it -> it.join().stream()).toList();
-        for (String problem : problems.stream().limit(MAX_LISTED).toList()) {
-            results.note(
-                    STEP,
-                    problem,
-                    "start the node or open its port, correct the mapping with 'epmesh add-node',"
-                            + " or remove it with 'epmesh remove-node'");
-        }
-        if (problems.size() > MAX_LISTED) {
-            results.note(
-                    STEP,
-                    "further mappings that do not answer: " + (problems.size() - MAX_LISTED),
-                    "'epmesh doctor' names them when these are corrected");
-        }
+        results.reportFirst(
+                problems,
+                it -> results.note(STEP, it, ADVICE),
+                STEP,
+                "mappings that do not answer",
+                "'epmesh doctor' names them when these are corrected");
         if (mappings.size() > MAX_DIALLED) {
             results.skipped(
                     STEP,

@@ -32,13 +32,12 @@ record NameConflicts(int epmdPort, Owners owners, Inspector inspector, CheckResu
                         .stream()
                         .sorted(Comparator.comparing(it -> !severalRun(it)))
                         .toList();
-        conflicts.stream().limit(MAX_LISTED).forEach(this::report);
-        if (conflicts.size() > MAX_LISTED) {
-            results.note(
-                    STEP,
-                    "further names with several entries: " + (conflicts.size() - MAX_LISTED),
-                    "'epmesh names' marks them");
-        }
+        results.reportFirst(
+                conflicts,
+                this::report,
+                STEP,
+                "names with several entries",
+                "'epmesh names' marks them");
         new MappingConflicts(epmdPort, inspector, results).ofMesh();
     }
 

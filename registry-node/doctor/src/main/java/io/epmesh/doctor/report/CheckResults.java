@@ -1,9 +1,11 @@
 package io.epmesh.doctor.report;
 
+import io.epmesh.api.report.Words;
 import io.epmesh.doctor.inspection.QueryException;
 import io.epmesh.names.PeerEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Collects the results of one run, in order. A recorded result is final. Not thread-safe.
 public final class CheckResults {
@@ -29,6 +31,18 @@ public final class CheckResults {
     /// Records something that works, but could be better.
     public void note(String step, String text, String advice) {
         add(new CheckResult(step, true, text, advice));
+    }
+
+    /// Reports the first [Words#MAX_LISTED] items, and notes how many others there are.
+    ///
+    /// @param what the items in the plural, as in "further WHAT: 3"
+    /// @param advice where to find the others
+    public <T> void reportFirst(
+            List<T> items, Consumer<T> report, String step, String what, String advice) {
+        items.stream().limit(Words.MAX_LISTED).forEach(report);
+        if (items.size() > Words.MAX_LISTED) {
+            note(step, "further " + what + ": " + (items.size() - Words.MAX_LISTED), advice);
+        }
     }
 
     /// Records something that works, but could be safer.
