@@ -7,7 +7,6 @@ import io.epmesh.base.network.HostPort;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.doctor.inspection.PortOccupant;
 import io.epmesh.doctor.report.CheckResults;
-import io.epmesh.names.PeerEntry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -28,7 +27,7 @@ record AddressChoice(Configuration configuration, PortOccupant occupant) {
     /// Names each address that was selected among several.
     void report(CheckResults results) {
         gossip().ifPresent(it -> report(ConfigurationKey.GOSSIP_ADDRESS, it, results));
-        self().stream()
+        occupant.self().stream()
                 .flatMap(it -> it.advertise().stream())
                 .flatMap(it -> Addresses.parseRemote(it).stream())
                 .forEach(it -> report(ConfigurationKey.ADVERTISE, it, results));
@@ -58,15 +57,10 @@ record AddressChoice(Configuration configuration, PortOccupant occupant) {
     }
 
     private Optional<InetAddress> gossip() {
-        return self().filter(_ -> configuration.gossip().advertised().isEmpty())
+        return occupant.self()
+                .filter(_ -> configuration.gossip().advertised().isEmpty())
                 .filter(_ -> !configuration.selectors(ConfigurationKey.GOSSIP_ADDRESS).isEmpty())
                 .flatMap(it -> HostPort.parseAddress(it.gossipAddress()))
                 .map(InetSocketAddress::getAddress);
-    }
-
-    private Optional<PeerEntry> self() {
-        return occupant instanceof PortOccupant.Peer peer
-                ? peer.peers().stream().filter(PeerEntry::self).findAny()
-                : Optional.empty();
     }
 }

@@ -24,13 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The checks of `epmesh doctor`. Each blocks, and returns its results in order.
-public final class Doctor {
-    private final Deadlines deadlines;
-
-    public Doctor(Deadlines deadlines) {
-        this.deadlines = deadlines;
-    }
-
+public record Doctor(Deadlines deadlines) {
     /// Checks this host and its peer.
     ///
     /// @param next the settings that the next start would use
@@ -61,9 +55,8 @@ public final class Doctor {
     /// Reports a configuration with which no peer can start.
     public static List<CheckResult> host(ConfigurationException reason) {
         return List.of(
-                new CheckResult(
+                CheckResult.wrong(
                         "configuration",
-                        false,
                         String.valueOf(reason.getMessage()),
                         "correct it: no peer can start with this configuration"));
     }

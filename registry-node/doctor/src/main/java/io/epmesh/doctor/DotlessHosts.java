@@ -1,6 +1,7 @@
 package io.epmesh.doctor;
 
 import io.epmesh.doctor.inspection.Inspector;
+import io.epmesh.doctor.report.CheckResult;
 import io.epmesh.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
@@ -46,11 +47,7 @@ record DotlessHosts(Inspector inspector, CheckResults results) {
         String text =
                 "%s runs with -name, so it cannot connect to %s: the host '%s' has no dot"
                         .formatted(unable.getFirst(), target, target.host());
-        if (unable.containsAll(callers)) {
-            results.wrong("name", text, ADVICE);
-        } else {
-            results.note("name", text, ADVICE);
-        }
+        results.add(new CheckResult("name", !unable.containsAll(callers), text, ADVICE));
     }
 
     /// Whether the name has a host part that needs a dot and has none. An IPv6 address needs no

@@ -45,15 +45,15 @@ final class HostCheck {
         int port = configuration.epmd().port();
         PortOccupant occupant = inspector.atPort(port);
         // Report unreachable relay ports first, because they may cause other failures.
-        List<PeerEntry> peers = occupant instanceof PortOccupant.Peer it ? it.peers() : List.of();
+        List<PeerEntry> peers = occupant.peers();
         List<ClosedRelayPort> closed = ClosedRelayPort.among(peers, inspector);
         closed.forEach(it -> results.add(it.result(configuration.relay().isOn())));
         AddressChoice addresses = new AddressChoice(configuration, occupant);
         PeerCheck peerCheck = new PeerCheck(addresses.effective(), inspector, results);
-        HostFiles files = new HostFiles(configuration, id(occupant), results);
+        HostFiles files = new HostFiles(configuration, occupant.self().map(PeerEntry::id), results);
         settings();
         if (!(occupant instanceof PortOccupant.Peer)) {
-            next.forEach(it -> nextAddress(it, results));
+            next.forEach(this::nextAddress);
         }
         names(occupant);
         files.run();
@@ -92,7 +92,7 @@ final class HostCheck {
         String advice = restartAdvice();
         for (Setting setting : changed) {
             String now = configuration.value(ConfigurationKey.of(setting.key()).orElseThrow());
-            wrong(
+            results.wrong(
                     "configuration",
                     "%s is '%s' in %s, but '%s' in the running peer"
                             .formatted(setting.key(), setting.value(), setting.origin(), now),
@@ -114,7 +114,7 @@ final class HostCheck {
         String step = obstacle.subject().isEmpty() ? "configuration" : obstacle.subject();
         switch (obstacle.kind()) {
             case ERROR ->
-                    wrong(
+                    results.wrong(
                             step,
                             obstacle.text(),
                             obstacle.subject().isEmpty()
@@ -128,7 +128,7 @@ final class HostCheck {
 
     /// Reports a setting for the next start that names an interface or network in which this host
     /// has no address. A running peer checks its current settings itself.
-    private static void nextAddress(Setting setting, CheckResults results) {
+    private void nextAddress(Setting setting) {
         if (AddressSelector.lacksMatch(setting)) {
             results.wrong(
                     setting.key(),
@@ -136,12 +136,6 @@ final class HostCheck {
                             .formatted(setting.value()),
                     "bring that interface or network up, or correct " + setting.key());
         }
-    }
-
-    private static Optional<String> id(PortOccupant occupant) {
-        return occupant instanceof PortOccupant.Peer peer
-                ? peer.peers().stream().filter(PeerEntry::self).findFirst().map(PeerEntry::id)
-                : Optional.empty();
     }
 
     /// Reports a peer that runs at another EPMD port, since a second one would conflict with it.
@@ -152,7 +146,7 @@ final class HostCheck {
         Optional<Integer> other =
                 inspector.portOfPeer(configuration.dataDir(), configuration.gossip().port());
         other.ifPresent(port ->
-                wrong(
+                results.wrong(
                         "epmd port",
                         "%s answers on port %d, but a peer runs on port %d"
                                 .formatted(
@@ -170,14 +164,14 @@ final class HostCheck {
         String step = "epmd port";
         int port = configuration.epmd().port();
         switch (occupant) {
-            case PortOccupant.Peer _ -> ok(step, "a peer answers on port " + port);
+            case PortOccupant.Peer _ -> results.ok(step, "a peer answers on port " + port);
             case PortOccupant.Epmd(int _, var program) when program.isPresent() ->
-                    wrong(
+                    results.wrong(
                             step,
                             "%s is using port %d with its own epmd".formatted(program.get(), port),
                             "a peer cannot take that over: stop the program, start the peer, and start the program again without its epmd");
             case PortOccupant.Epmd(int names, _) ->
-                    wrong(
+                    results.wrong(
                             step,
                             "an epmd is using port %d (registered nodes: %d)"
                                     .formatted(port, names),
@@ -190,7 +184,7 @@ final class HostCheck {
                                     .formatted(port, reason),
                             "the peer there is very busy, or hangs: try again, and check its log");
             case PortOccupant.OtherProgram() ->
-                    wrong(
+                    results.wrong(
                             step,
                             "port %d accepts connections, but does not answer like epmd"
                                     .formatted(port),
@@ -200,7 +194,7 @@ final class HostCheck {
                                     + " systemd with epmesh.socket, 'journalctl -u epmesh' says"
                                     + " why no peer runs");
             case PortOccupant.Nothing(String reason) ->
-                    wrong(
+                    results.wrong(
                             step,
                             "nothing answers on port %d: %s".formatted(port, reason),
                             "start the peer: 'systemctl start epmesh', or 'epmesh start'");
@@ -212,8 +206,8 @@ final class HostCheck {
     private void names(PortOccupant occupant) {
         String host = configuration.host().names().getFirst();
         List<InetAddress> addresses = inspector.resolve(host);
-        if (addresses.isEmpty() && !hasOtherPeers(occupant)) {
-            ok(
+        if (addresses.isEmpty() && occupant.peers().stream().allMatch(PeerEntry::self)) {
+            results.ok(
                     "host name",
                     "'%s' does not resolve, but nodes on a single host do not need it"
                             .formatted(host));
@@ -225,26 +219,21 @@ final class HostCheck {
                     "the system does not resolve '%s', so only the mesh knows it".formatted(host),
                     "on other hosts, " + Words.USE_CLIENT);
         } else if (addresses.isEmpty()) {
-            wrong(
+            results.wrong(
                     "host name",
                     "'%s' does not resolve".formatted(host),
                     "add it to DNS, set host-name to the name that the nodes use, or "
                             + Words.USE_CLIENT);
         } else if (addresses.stream().noneMatch(inspector::isOwn)) {
-            wrong(
+            results.wrong(
                     "host name",
                     "'%s' is %s, which is not an address of this host"
                             .formatted(host, addresses.getFirst().getHostAddress()),
                     "correct DNS or the hosts file; behind NAT, set advertise to the public address"
                             + " and ignore this");
         } else {
-            ok("host name", "'%s' is this host".formatted(host));
+            results.ok("host name", "'%s' is this host".formatted(host));
         }
-    }
-
-    private static boolean hasOtherPeers(PortOccupant occupant) {
-        return occupant instanceof PortOccupant.Peer peer
-                && peer.peers().stream().anyMatch(each -> !each.self());
     }
 
     /// Finds a second peer on this host, or an epmd-port that is also the gossip-port.
@@ -256,13 +245,13 @@ final class HostCheck {
         int epmd = configuration.epmd().port();
         Optional<String> other = inspector.otherListener(port, epmd);
         if (port != 0 && port == epmd) {
-            wrong(
+            results.wrong(
                     "gossip-port",
                     "gossip-port and epmd-port are both %d, so this peer cannot join a mesh"
                             .formatted(port),
                     "set another gossip-port, the same on all hosts");
         } else if (other.isPresent()) {
-            wrong(
+            results.wrong(
                     "gossip-port",
                     "%s is using port %d, so this peer cannot join a mesh"
                             .formatted(other.get(), port),
@@ -331,13 +320,5 @@ final class HostCheck {
                             + " register here: set register-allow to its network, and EPMESH_PEER"
                             + " to an address of this host");
         }
-    }
-
-    private void ok(String step, String text) {
-        results.ok(step, text);
-    }
-
-    private void wrong(String step, String text, String advice) {
-        results.wrong(step, text, advice);
     }
 }

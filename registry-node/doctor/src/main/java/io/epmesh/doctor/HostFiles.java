@@ -6,6 +6,7 @@ import io.epmesh.api.config.PeerUser;
 import io.epmesh.api.disk.DataModes;
 import io.epmesh.base.files.FileErrors;
 import io.epmesh.base.system.ShellLine;
+import io.epmesh.doctor.report.CheckResult;
 import io.epmesh.doctor.report.CheckResults;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.transport.KeySource;
@@ -20,18 +21,9 @@ import java.util.Optional;
 ///
 /// The command and the peer may run as different users. While the peer runs, a file that this user
 /// cannot read is therefore not reported as a failure.
-final class HostFiles {
-    private final Configuration configuration;
-    private final Optional<String> running;
-    private final CheckResults results;
-
-    /// @param running the peer's id, if it runs
-    HostFiles(Configuration configuration, Optional<String> running, CheckResults results) {
-        this.configuration = configuration;
-        this.running = running;
-        this.results = results;
-    }
-
+///
+/// @param running the peer's id, if it runs
+record HostFiles(Configuration configuration, Optional<String> running, CheckResults results) {
     void run() {
         running.ifPresentOrElse(this::dataDirectoryOf, this::dataDirectory);
         modes();
@@ -47,7 +39,7 @@ final class HostFiles {
         } else if (!Files.isDirectory(directory)) {
             results.ok("data-dir", directory + " does not exist yet");
         } else if (!Files.isWritable(directory)) {
-            wrong(
+            results.wrong(
                     "data-dir",
                     "this user cannot write " + directory,
                     "without it a restart loses names, and mappings are refused: chown it to the"
@@ -71,13 +63,13 @@ final class HostFiles {
             } else if (stored.isEmpty() && isUnreadable(directory)) {
                 notChecked("data-dir", directory);
             } else {
-                wrong("data-dir", "the peer does not use " + directory, advice);
+                results.wrong("data-dir", "the peer does not use " + directory, advice);
             }
         } catch (IOException unreadable) {
             if (isUnreadable(directory.resolve("identity"))) {
                 notChecked("data-dir", directory);
             } else {
-                wrong("data-dir", String.valueOf(unreadable.getMessage()), advice);
+                results.wrong("data-dir", String.valueOf(unreadable.getMessage()), advice);
             }
         }
     }
@@ -92,11 +84,8 @@ final class HostFiles {
                         "other users must not change the peer's files or read the nodes' key: chmod"
                                 + " %04o %s"
                                         .formatted(excess.wanted(), ShellLine.quote(excess.file()));
-                if (configuration.nodeTls()) {
-                    wrong("data-dir", excess.toString(), advice);
-                } else {
-                    results.note("data-dir", excess.toString(), advice);
-                }
+                boolean isOk = !configuration.nodeTls();
+                results.add(new CheckResult("data-dir", isOk, excess.toString(), advice));
             }
         } catch (IOException e) {
             results.failed(
@@ -133,7 +122,8 @@ final class HostFiles {
                     var _ = variable.read();
                     results.ok("key-file", variable.name() + " holds a valid key");
                 } catch (IOException e) {
-                    wrong("key-file", String.valueOf(e.getMessage()), "correct the variable");
+                    results.wrong(
+                            "key-file", String.valueOf(e.getMessage()), "correct the variable");
                 }
             }
         }
@@ -160,7 +150,7 @@ final class HostFiles {
             throws IOException {
         Optional<UserPrincipal> user = PeerUser.of(configuration.dataDir()).map(PeerUser::user);
         if (user.isPresent() && PeerUser.isOnlyForRoot(file)) {
-            wrong(
+            results.wrong(
                     step,
                     "%s cannot be read by %s, the owner of data-dir".formatted(file, user.get()),
                     cure);
@@ -174,7 +164,7 @@ final class HostFiles {
             notChecked(step, file);
         } else {
             String text = String.valueOf(reason.getMessage());
-            wrong(
+            results.wrong(
                     step,
                     text.startsWith(step + ": ") ? text.substring(step.length() + 2) : text,
                     isUnreadable(file)
@@ -190,9 +180,5 @@ final class HostFiles {
 
     private void notChecked(String step, Path file) {
         results.skipped(step, "not checked: this user cannot read " + file, "");
-    }
-
-    private void wrong(String step, String text, String advice) {
-        results.wrong(step, text, advice);
     }
 }

@@ -5,6 +5,7 @@ import io.epmesh.api.config.NodePorts;
 import io.epmesh.api.config.PortConflict;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.doctor.inspection.Inspector;
+import io.epmesh.doctor.report.CheckResult;
 import io.epmesh.doctor.report.CheckResults;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
@@ -27,7 +28,9 @@ record PortBaseCheck(
                         PortConflict.ofPort(configuration, node.node().toString(), node.port())
                                 .stream())
                 .forEach(conflicts::add);
-        conflicts.forEach(this::report);
+        for (PortConflict it : conflicts) {
+            results.add(new CheckResult(STEP, !it.isBlocking(), it.text(), it.advice()));
+        }
     }
 
     /// Whether the node uses the host's network. A node in a container's network cannot conflict
@@ -35,13 +38,5 @@ record PortBaseCheck(
     private boolean sharesNetwork(NodeEntry node) {
         return !owners.hasOtherAddress(node)
                 || Addresses.parse(node.address()).filter(inspector::isOwn).isPresent();
-    }
-
-    private void report(PortConflict conflict) {
-        if (conflict.isBlocking()) {
-            results.wrong(STEP, conflict.text(), conflict.advice());
-        } else {
-            results.note(STEP, conflict.text(), conflict.advice());
-        }
     }
 }

@@ -11,6 +11,16 @@ import java.util.Optional;
 
 /// What answers at an EPMD port of this host.
 public sealed interface PortOccupant {
+    /// The peers that the occupant knows; none unless it is a peer.
+    default List<PeerEntry> peers() {
+        return List.of();
+    }
+
+    /// The occupant's own entry, if it is a peer.
+    default Optional<PeerEntry> self() {
+        return peers().stream().filter(PeerEntry::self).findFirst();
+    }
+
     /// A running peer. `peers` includes the peer itself, and is sorted for display.
     record Peer(List<Setting> settings, List<PeerEntry> peers, Status status)
             implements PortOccupant {

@@ -32,20 +32,10 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Checks whether this host's peer can join, reach and agree with the others. Not thread-safe.
-public final class PeerCheck {
+public record PeerCheck(Configuration configuration, Inspector inspector, CheckResults results) {
     /// The largest accepted difference between clocks. Clocks that follow a time server differ by
     /// much less.
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
-
-    private final Configuration configuration;
-    private final Inspector inspector;
-    private final CheckResults results;
-
-    public PeerCheck(Configuration configuration, Inspector inspector, CheckResults results) {
-        this.configuration = configuration;
-        this.inspector = inspector;
-        this.results = results;
-    }
 
     /// Checks whether the peers in `join` would accept this one.
     public void seeds() {
@@ -72,7 +62,7 @@ public final class PeerCheck {
         String step = "join " + host;
         List<InetAddress> addresses = inspector.resolve(host);
         if (addresses.isEmpty()) {
-            wrong(step, "'%s' does not resolve".formatted(host), "correct join, or DNS");
+            results.wrong(step, "'%s' does not resolve".formatted(host), "correct join, or DNS");
             return;
         }
         Optional<InetAddress> remote =
@@ -118,7 +108,7 @@ public final class PeerCheck {
                 || awaitsAddress()
                 || addresses.contains(own.address())
                 || addresses.stream().allMatch(InetAddress::isLoopbackAddress)) {
-            ok(step, "is this host");
+            results.ok(step, "is this host");
         } else {
             results.note(
                     step,
@@ -133,7 +123,8 @@ public final class PeerCheck {
     private void report(
             String step, InetSocketAddress gossip, KeyResult answer, Optional<Path> key) {
         if (gossip.getPort() == Configuration.EPMD_PORT && answer != KeyResult.SAME) {
-            wrong(step, "no peer gossips at " + Addresses.text(gossip), JoinProblem.NOT_EPMD);
+            results.wrong(
+                    step, "no peer gossips at " + Addresses.text(gossip), JoinProblem.NOT_EPMD);
             return;
         }
         if (key.isEmpty() && answer != KeyResult.UNREACHABLE) {
@@ -143,9 +134,9 @@ public final class PeerCheck {
                         "is reachable; its key was not checked, since doctor cannot read this host's",
                         "");
             } else if (answer == KeyResult.SILENT) {
-                ok(step, "is reachable");
+                results.ok(step, "is reachable");
             } else {
-                wrong(
+                results.wrong(
                         step,
                         "has a key-file, but this host has none",
                         "copy that file to this host, and set key-file to it");
@@ -153,27 +144,25 @@ public final class PeerCheck {
             return;
         }
         switch (answer) {
-            case SAME -> ok(step, "has the same key");
-            case OTHER -> wrong(step, "has a different key", OtherKeys.ADVICE);
+            case SAME -> results.ok(step, "has the same key");
+            case OTHER -> results.wrong(step, "has a different key", OtherKeys.ADVICE);
             case SILENT ->
-                    wrong(
+                    results.wrong(
                             step,
                             "port %d of %s accepts connections, but does not respond to this key"
                                     .formatted(
                                             gossip.getPort(), gossip.getAddress().getHostAddress()),
                             "try again, since the peer there may be busy; if this persists, it has"
                                     + " no key-file or hangs: run 'epmesh doctor' there");
-            case UNREACHABLE -> unreachable(step, gossip);
+            case UNREACHABLE ->
+                    results.wrong(
+                            step,
+                            "port %d of %s cannot be reached"
+                                    .formatted(
+                                            gossip.getPort(), gossip.getAddress().getHostAddress()),
+                            "start the peer there with the same key-file, or open its gossip port to this host; if that host has"
+                                    + " several addresses, give it the same join, or set its gossip-address");
         }
-    }
-
-    private void unreachable(String step, InetSocketAddress gossip) {
-        wrong(
-                step,
-                "port %d of %s cannot be reached"
-                        .formatted(gossip.getPort(), gossip.getAddress().getHostAddress()),
-                "start the peer there with the same key-file, or open its gossip port to this host; if that host has"
-                        + " several addresses, give it the same join, or set its gossip-address");
     }
 
     public void run(PortOccupant.Peer peer) {
@@ -193,13 +182,12 @@ public final class PeerCheck {
         others.stream()
                 .filter(it -> it.state() == PeerEntry.State.UP)
                 .flatMap(it -> SoftwareVersion.tooOld(it.name(), it.version()).stream())
-                .forEach(it -> wrong("version", it, SoftwareVersion.UPGRADE_ADVICE));
+                .forEach(it -> results.wrong("version", it, SoftwareVersion.UPGRADE_ADVICE));
         OtherKeys.reportNonMembers(others, peer.status(), results);
         DuplicateHostNames.check(peer.peers(), results);
         new PeerNetworks(configuration.epmd().port(), inspector, results).check(peer.peers());
-        peer.peers().stream()
-                .filter(PeerEntry::self)
-                .forEach(self ->
+        peer.self()
+                .ifPresent(self ->
                         checkAdvertised(self, others.stream().anyMatch(PeerCheck::isRemote)));
         if (others.isEmpty() && !configuration.gossip().dialsPeers()) {
             stack.alone();
@@ -226,13 +214,11 @@ public final class PeerCheck {
     /// NAT.
     private List<InetSocketAddress> ownAddresses(PortOccupant.Peer peer) {
         Configuration.Gossip gossip = configuration.gossip();
-        Stream<InetSocketAddress> advertised =
-                peer.peers().stream()
-                        .filter(PeerEntry::self)
-                        .flatMap(it -> HostPort.parseAddress(it.gossipAddress()).stream());
+        Optional<InetSocketAddress> advertised =
+                peer.self().flatMap(it -> HostPort.parseAddress(it.gossipAddress()));
         return Stream.concat(
                         Stream.of(new InetSocketAddress(gossip.address(), gossip.port())),
-                        advertised)
+                        advertised.stream())
                 .toList();
     }
 
@@ -253,14 +239,14 @@ public final class PeerCheck {
         for (JoinProblem problem : status.joinProblems()) {
             String step = "join " + problem.target();
             if (!faulty.contains(step)) {
-                wrong(step, problem.text(), problem.advice());
+                results.wrong(step, problem.text(), problem.advice());
             }
         }
         for (JoinTarget target : configuration.gossip().join()) {
             String step = "join " + target.label();
             if (configuration.gossip().stack().isEmpty()
                     && results.all().stream().map(CheckResult::step).noneMatch(step::equals)) {
-                ok(step, "the peer reports no problem");
+                results.ok(step, "the peer reports no problem");
             }
         }
     }
@@ -274,9 +260,9 @@ public final class PeerCheck {
         }
         boolean isSilent = status.silent().stream().anyMatch(it -> it.id().equals(other.id()));
         if (HostPort.parseAddress(other.gossipAddress()).isEmpty()) {
-            wrong(step, "advertises no usable address", "correct gossip-advertise there");
+            results.wrong(step, "advertises no usable address", "correct gossip-advertise there");
         } else if (OtherKeys.has(other, status)) {
-            wrong(step, "has a different key", OtherKeys.ADVICE);
+            results.wrong(step, "has a different key", OtherKeys.ADVICE);
         } else if (failure.isPresent() && other.state() == PeerEntry.State.UP && !isSilent) {
             results.note(
                     step,
@@ -303,20 +289,20 @@ public final class PeerCheck {
                     "run 'epmesh doctor' there to see whether it can reach this host's gossip port;"
                             + " if it can, the peer hangs: check its log");
         } else if (isSilent) {
-            wrong(
+            results.wrong(
                     step,
                     "did not answer in time, although %s accepts connections"
                             .formatted(other.gossipAddress()),
                     "try again; if this stays, check its log and the load of its host");
         } else {
-            ok(step, "is up, and reachable at " + other.gossipAddress());
+            results.ok(step, "is up, and reachable at " + other.gossipAddress());
         }
     }
 
     /// Checks the addresses that this host advertises.
     private void checkAdvertised(PeerEntry self, boolean hasRemotePeers) {
         if (hasRemotePeers && self.advertise().stream().allMatch(PeerCheck::isLoopback)) {
-            wrong(
+            results.wrong(
                     "advertise",
                     "this host advertises a loopback address for its nodes",
                     "set advertise to the address at which other hosts reach this one");
@@ -359,7 +345,7 @@ public final class PeerCheck {
         Optional<String> failure =
                 inspector.isOwn(at.getAddress()) ? Optional.empty() : inspector.connect(at);
         failure.ifPresent(reason ->
-                wrong(
+                results.wrong(
                         step,
                         "%s, advertised for %s, is not an address of this host, and"
                                         .formatted(at.getAddress().getHostAddress(), subject)
@@ -388,9 +374,9 @@ public final class PeerCheck {
         boolean isExplained =
                 results.all().stream().anyMatch(it -> !it.isOk() && it.step().startsWith("join "));
         if (hasSeeds && isExplained) {
-            wrong("peers", "no other peer found, although join is set", "see join above");
+            results.wrong("peers", "no other peer found, although join is set", "see join above");
         } else if (hasSeeds) {
-            wrong(
+            results.wrong(
                     "peers",
                     "no other peer found, although join is set",
                     "this takes a few seconds after a start; otherwise make sure that"
@@ -398,7 +384,7 @@ public final class PeerCheck {
                             + " host's gossip port is open to them at "
                             + Addresses.text(own.getLast()));
         } else {
-            ok("peers", "this is the only peer, and join names no other host");
+            results.ok("peers", "this is the only peer, and join names no other host");
         }
     }
 
@@ -418,9 +404,9 @@ public final class PeerCheck {
 
     private void convergence(Status status) {
         if (status.converged()) {
-            ok("agreement", "all peers that are up agree");
+            results.ok("agreement", "all peers that are up agree");
         } else {
-            wrong(
+            results.wrong(
                     "agreement",
                     "the peers disagree, or some do not answer",
                     "'epmesh status' shows which; a change takes a moment to spread, so try again");
@@ -444,7 +430,7 @@ public final class PeerCheck {
                     measurement.clockAhead().abs().minus(measurement.roundTrip().dividedBy(2));
             if (minSkew.compareTo(MAX_CLOCK_SKEW) > 0) {
                 ok = false;
-                wrong(
+                results.wrong(
                         "clock of " + other.name(),
                         "is %d ms %s that of this host, give or take %d ms"
                                 .formatted(
@@ -458,18 +444,10 @@ public final class PeerCheck {
             }
         }
         if (ok && !others.isEmpty()) {
-            ok(
+            results.ok(
                     "clocks",
                     "all known clocks are within %s s of this one"
                             .formatted(MAX_CLOCK_SKEW.toSeconds()));
         }
-    }
-
-    private void ok(String step, String text) {
-        results.ok(step, text);
-    }
-
-    private void wrong(String step, String text, String advice) {
-        results.wrong(step, text, advice);
     }
 }

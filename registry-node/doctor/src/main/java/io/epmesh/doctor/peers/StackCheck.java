@@ -12,18 +12,8 @@ import java.util.stream.Collectors;
 
 /// Shows the JGroups stack of `gossip-stack` and its view. Where `doctor` cannot dial other peers
 /// itself, it goes by what the peer reports. Not thread-safe.
-final class StackCheck {
+record StackCheck(Configuration.Gossip gossip, PortOccupant.Peer peer, CheckResults results) {
     private static final String STEP = "gossip-stack";
-
-    private final Configuration.Gossip gossip;
-    private final PortOccupant.Peer peer;
-    private final CheckResults results;
-
-    StackCheck(Configuration.Gossip gossip, PortOccupant.Peer peer, CheckResults results) {
-        this.gossip = gossip;
-        this.peer = peer;
-        this.results = results;
-    }
 
     void run() {
         if (gossip.stack().isEmpty()) {
