@@ -224,24 +224,12 @@ public final class Usage {
             option.consumer().accept(word.substring(equals + 1));
             return false;
         }
-        return switch (option.value()) {
-            case NONE -> {
-                option.consumer().accept("");
-                yield false;
-            }
-            case OPTIONAL -> {
-                option.consumer().accept(next.isEmpty() ? "true" : next.getFirst());
-                yield !next.isEmpty();
-            }
-            case REQUIRED -> {
-                if (next.isEmpty()) {
-                    throw new UsageException(
-                            "%s: no value (expected: %s)".formatted(name, option.label()));
-                }
-                option.consumer().accept(next.getFirst());
-                yield true;
-            }
-        };
+        if (option.value() == Value.REQUIRED && next.isEmpty()) {
+            throw new UsageException("%s: no value (expected: %s)".formatted(name, option.label()));
+        }
+        boolean takesNext = option.value() != Value.NONE && !next.isEmpty();
+        option.consumer().accept(takesNext ? next.getFirst() : "true");
+        return takesNext;
     }
 
     private void readOperands(List<String> values) {
