@@ -52,8 +52,7 @@ final class Tour {
         }
 
         transcript.heading("1. Three peers share a key and form a mesh.");
-        transcript.command(h1.name() + "$", "epmesh keys new mesh.pem");
-        transcript.output(runChecked(h1, "epmesh keys new mesh.pem"));
+        showCommand(h1, "epmesh keys new mesh.pem");
         startPeers(network.withPeers());
 
         transcript.heading("2. A node registers on its host, and every peer knows it.");

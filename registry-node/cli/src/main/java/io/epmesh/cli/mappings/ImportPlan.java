@@ -128,15 +128,10 @@ final class ImportPlan {
                             old.value(),
                             Optional.of(old.address()),
                             Optional.of(old.target()));
-            rows(Action.UNCHANGED).add(new Row(row.position(), same, row.writer(), row.detail()));
+            rows(Action.UNCHANGED).add(row.with(same));
         } else {
             rows(old == null ? Action.ADDED : Action.REPLACED)
-                    .add(
-                            new Row(
-                                    row.position(),
-                                    request.to(target.get(), hosts),
-                                    row.writer(),
-                                    row.detail()));
+                    .add(row.with(request.to(target.get(), hosts)));
         }
     }
 

@@ -59,7 +59,11 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
 
     /// @param position see [Diagnostic]
     /// @param writer the host on which an exported mapping was added
-    record Row(String position, MappingRequest request, Optional<String> writer, Detail detail) {}
+    record Row(String position, MappingRequest request, Optional<String> writer, Detail detail) {
+        Row with(MappingRequest other) {
+            return new Row(position, other, writer, detail);
+        }
+    }
 
     /// How much a row says about its mapping.
     enum Detail {

@@ -4,7 +4,6 @@ import io.epmesh.base.network.Addresses;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Rows of text in aligned columns. Columns without any text are left out.
@@ -18,7 +17,7 @@ public final class Table {
     }
 
     public void row(String... cells) {
-        rows.add(IntStream.range(0, cells.length).mapToObj(i -> printable(cells[i])).toList());
+        rows.add(Stream.of(cells).map(Table::printable).toList());
     }
 
     /// {@return the cells of all rows}
