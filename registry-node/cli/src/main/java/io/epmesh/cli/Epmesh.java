@@ -39,6 +39,7 @@ import io.epmesh.cli.peer.LeaveCommand;
 import io.epmesh.cli.peer.StartCommand;
 import io.epmesh.cli.peer.Starter;
 import io.epmesh.cli.peer.WaitCommand;
+import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timing;
 import io.epmesh.core.adoption.EpmdImport;
@@ -55,7 +56,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The program `epmesh`.
 public final class Epmesh {
@@ -67,15 +68,14 @@ public final class Epmesh {
     private final Starter starter;
 
     /// Command factories by command name. A subcommand's name has two words.
-    private final Map<String, Function<Terminal, Command>> commands = new LinkedHashMap<>();
+    private final Map<String, Supplier<Command>> commands = new LinkedHashMap<>();
 
     private final List<Topic> topics = new ArrayList<>();
 
     /// Commands that the help lists together.
     ///
     /// @param note explains a term in the commands' descriptions; may be empty
-    private record Topic(
-            String title, String note, Map<String, Function<Terminal, Command>> commands) {}
+    private record Topic(String title, String note, Map<String, Supplier<Command>> commands) {}
 
     /// A command, and the words after its name.
     record Call(String name, Command command, List<String> words) {}
@@ -83,7 +83,7 @@ public final class Epmesh {
     Epmesh(Terminal terminal, Starter starter) {
         this.terminal = terminal;
         this.starter = starter;
-        addCommands(starter);
+        addCommands();
         topics.forEach(topic -> commands.putAll(topic.commands()));
     }
 
@@ -196,10 +196,10 @@ public final class Epmesh {
         }
         for (int length = Math.min(2, words.size()); length > 0; length--) {
             String name = String.join(" ", words.subList(0, length));
-            Function<Terminal, Command> command = commands.get(name);
+            Supplier<Command> command = commands.get(name);
             if (command != null) {
                 List<String> rest = words.subList(length, words.size());
-                return Optional.of(new Call(name, command.apply(terminal), rest));
+                return Optional.of(new Call(name, command.get(), rest));
             }
         }
         return Optional.empty();
@@ -208,7 +208,7 @@ public final class Epmesh {
     /// The usage of each command, by name.
     Map<String, Usage> usages() {
         Map<String, Usage> usages = new LinkedHashMap<>();
-        commands.forEach((name, command) -> usages.put(name, command.apply(terminal).usage()));
+        commands.forEach((name, command) -> usages.put(name, command.get().usage()));
         return usages;
     }
 
@@ -287,62 +287,66 @@ public final class Epmesh {
         return text.toString();
     }
 
-    private void addCommands(Starter starter) {
-        Map<String, Function<Terminal, Command>> commands = topic("Run a peer", "");
-        commands.put("demo", DemoCommand::new);
-        commands.put("start", terminal -> StartCommand.start(terminal, starter));
-        commands.put("takeover", terminal -> StartCommand.takeover(terminal, starter));
+    private void addCommands() {
+        Map<String, Supplier<Command>> commands = topic("Run a peer", "");
+        commands.put("demo", () -> new DemoCommand(terminal));
+        commands.put("start", () -> StartCommand.start(terminal, starter));
+        commands.put("takeover", () -> StartCommand.takeover(terminal, starter));
         commands.put(
                 "import",
-                terminal ->
+                () ->
                         StartCommand.importing(
                                 terminal, it -> EpmdImport.run(it, NodeTls.storedClient(it))));
-        commands.put("wait", WaitCommand::new);
-        commands.put("env", EnvCommand::new);
-        commands.put("keys new", KeysNewCommand::new);
+        commands.put("wait", () -> new WaitCommand(peer()));
+        commands.put("env", () -> new EnvCommand(peer()));
+        commands.put("keys new", () -> new KeysNewCommand(terminal));
 
         commands = topic("Find nodes", "");
-        commands.put("names", NamesCommand::new);
-        commands.put("lookup", LookupCommand::new);
-        commands.put("shell", ShellCommand::new);
+        commands.put("names", () -> new NamesCommand(peer()));
+        commands.put("lookup", () -> new LookupCommand(peer()));
+        commands.put("shell", () -> new ShellCommand(peer()));
 
         commands =
                 topic(
                         "Map names to addresses",
                         "A mapping tells all peers where a node listens, without a registration.");
-        commands.put("add-node", AddNodeCommand::new);
-        commands.put("remove-node", RemoveNodeCommand::new);
-        commands.put("mappings", MappingsCommand::new);
-        commands.put("mappings import", MappingsImportCommand::new);
+        commands.put("add-node", () -> new AddNodeCommand(peer()));
+        commands.put("remove-node", () -> new RemoveNodeCommand(peer()));
+        commands.put("mappings", () -> new MappingsCommand(peer()));
+        commands.put("mappings import", () -> new MappingsImportCommand(peer()));
 
         commands = topic("Check the mesh", "");
-        commands.put("status", StatusCommand::new);
-        commands.put("peers", PeersCommand::new);
-        commands.put("events", EventsCommand::new);
-        commands.put("doctor", terminal -> new DoctorCommand(terminal, Rehearsal::run));
-        commands.put("config show", ConfigShowCommand::new);
-        commands.put("config check", terminal -> new ConfigCheckCommand(terminal, Rehearsal::run));
+        commands.put("status", () -> new StatusCommand(peer()));
+        commands.put("peers", () -> new PeersCommand(peer()));
+        commands.put("events", () -> new EventsCommand(peer()));
+        commands.put("doctor", () -> new DoctorCommand(peer(), Rehearsal::run));
+        commands.put("config show", () -> new ConfigShowCommand(peer()));
+        commands.put("config check", () -> new ConfigCheckCommand(peer(), Rehearsal::run));
 
         commands = topic("Test partitions", HelpText.CABLE);
-        commands.put("run", RunCommand::new);
-        commands.put("cut", CutCommand::new);
-        commands.put("partition", PartitionCommand::new);
-        commands.put("slow", SlowCommand::new);
-        commands.put("fix", FixCommand::new);
-        commands.put("cables", CablesCommand::new);
+        commands.put("run", () -> new RunCommand(terminal));
+        commands.put("cut", () -> new CutCommand(peer()));
+        commands.put("partition", () -> new PartitionCommand(peer()));
+        commands.put("slow", () -> new SlowCommand(peer()));
+        commands.put("fix", () -> new FixCommand(peer()));
+        commands.put("cables", () -> new CablesCommand(peer()));
 
         commands = topic("Remove a peer", "");
-        commands.put("leave", LeaveCommand::new);
-        commands.put("forget", ForgetCommand::new);
+        commands.put("leave", () -> new LeaveCommand(peer()));
+        commands.put("forget", () -> new ForgetCommand(peer()));
 
         commands = topic("This program", "");
-        commands.put(HelpCommand.NAME, _ -> new HelpCommand(this::help));
-        commands.put("completion", terminal -> new CompletionCommand(terminal, this::usages));
-        commands.put("version", VersionCommand::new);
+        commands.put(HelpCommand.NAME, () -> new HelpCommand(this::help));
+        commands.put("completion", () -> new CompletionCommand(terminal, this::usages));
+        commands.put("version", () -> new VersionCommand(peer()));
+    }
+
+    private PeerOptions peer() {
+        return new PeerOptions(terminal);
     }
 
     /// Adds a topic, and returns its commands to be filled in.
-    private Map<String, Function<Terminal, Command>> topic(String title, String note) {
+    private Map<String, Supplier<Command>> topic(String title, String note) {
         Topic topic = new Topic(title, note, new LinkedHashMap<>());
         topics.add(topic);
         return topic.commands();

@@ -11,19 +11,12 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
-import io.epmesh.cli.terminal.Terminal;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-final class VersionCommand implements Command {
-    private final PeerOptions peer;
-
-    VersionCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
-    }
-
+record VersionCommand(PeerOptions peer) implements Command {
     @Override
     public Usage usage() {
         return peer.usage(

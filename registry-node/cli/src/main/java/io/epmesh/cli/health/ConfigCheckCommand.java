@@ -10,8 +10,6 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
-import io.epmesh.cli.terminal.Table;
-import io.epmesh.cli.terminal.Terminal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -26,8 +24,8 @@ public final class ConfigCheckCommand implements Command {
     private final Rehearser rehearser;
     private Optional<Path> config = Optional.empty();
 
-    public ConfigCheckCommand(Terminal terminal, Rehearser rehearser) {
-        this.peer = new PeerOptions(terminal);
+    public ConfigCheckCommand(PeerOptions peer, Rehearser rehearser) {
+        this.peer = peer;
         this.rehearser = rehearser;
     }
 
@@ -64,7 +62,7 @@ public final class ConfigCheckCommand implements Command {
             errors.forEach(peer.terminal()::error);
             warnings.forEach(it -> peer.terminal().error("warning: " + it));
             if (errors.isEmpty()) {
-                peer.terminal().out().println(Table.printable(summary(result)));
+                peer.terminal().printLine(summary(result));
             }
         }
         return errors.isEmpty() ? ExitCode.OK : ExitCode.USAGE;

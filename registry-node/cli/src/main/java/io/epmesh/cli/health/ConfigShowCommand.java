@@ -7,18 +7,11 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
-import io.epmesh.cli.terminal.Terminal;
 import java.io.IOException;
 import java.util.List;
 
 /// The command `config show`.
-public final class ConfigShowCommand implements Command {
-    private final PeerOptions peer;
-
-    public ConfigShowCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
-    }
-
+public record ConfigShowCommand(PeerOptions peer) implements Command {
     @Override
     public Usage usage() {
         return peer.usage("Shows the peer's configuration, and where each value comes from.")

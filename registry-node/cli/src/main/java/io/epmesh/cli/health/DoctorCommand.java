@@ -23,7 +23,6 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.NodeFinder;
 import io.epmesh.cli.session.PeerOptions;
-import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.doctor.Doctor;
 import io.epmesh.doctor.report.CheckResult;
@@ -45,8 +44,8 @@ public final class DoctorCommand implements Command {
     private @Nullable String node;
     private @Nullable Path cookieFile;
 
-    public DoctorCommand(Terminal terminal, Rehearser rehearser) {
-        this.peer = new PeerOptions(terminal);
+    public DoctorCommand(PeerOptions peer, Rehearser rehearser) {
+        this.peer = peer;
         this.rehearser = rehearser;
     }
 
@@ -124,27 +123,26 @@ public final class DoctorCommand implements Command {
     }
 
     private void print(Report report) {
+        Terminal terminal = peer.terminal();
         report.summed().stream().filter(it -> !it.isHardening()).forEach(this::print);
         List<CheckResult> hardening =
                 report.results().stream().filter(CheckResult::isHardening).toList();
         if (!hardening.isEmpty()) {
-            printLine("");
-            printLine("To harden this host:");
-            hardening.forEach(
-                    it -> printLine("- %s: %s; %s".formatted(it.step(), it.text(), it.advice())));
+            terminal.printLine("");
+            terminal.printLine("To harden this host:");
+            hardening.forEach(it ->
+                    terminal.printLine(
+                            "- %s: %s; %s".formatted(it.step(), it.text(), it.advice())));
         }
-        report.callers().ifPresent(this::printLine);
+        report.callers().ifPresent(terminal::printLine);
     }
 
     private void print(CheckResult result) {
-        printLine("%-5s %s: %s".formatted(label(result), result.step(), result.text()));
+        peer.terminal()
+                .printLine("%-5s %s: %s".formatted(label(result), result.step(), result.text()));
         if (!result.advice().isEmpty()) {
-            printLine("      -> " + result.advice());
+            peer.terminal().printLine("      -> " + result.advice());
         }
-    }
-
-    private void printLine(String line) {
-        peer.terminal().out().println(Table.printable(line));
     }
 
     /// Completes a name without `@` to the full name of a node on this host, as `epmesh lookup`

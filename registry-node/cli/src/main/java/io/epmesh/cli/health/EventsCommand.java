@@ -6,7 +6,6 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
-import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Terms;
 import io.epmesh.names.events.Event;
 import java.io.IOException;
@@ -22,8 +21,8 @@ public final class EventsCommand implements Command {
     private final Set<String> kindsSeen = new HashSet<>();
     private boolean follow;
 
-    public EventsCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public EventsCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
-import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.PeerEntry;
 import java.io.IOException;
@@ -17,14 +16,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The command `peers`.
-public final class PeersCommand implements Command {
-    private final PeerOptions peer;
-
-    public PeersCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
-    }
-
+/// The command `epmesh peers`.
+public record PeersCommand(PeerOptions peer) implements Command {
     @Override
     public Usage usage() {
         return peer.usage("Lists the peers of the mesh.")

@@ -13,7 +13,6 @@ import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
-import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.PeerEntry;
 import java.io.IOException;
@@ -22,13 +21,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The command `status`. Its tables come first, so that the summary stays on the screen.
-public final class StatusCommand implements Command {
-    private final PeerOptions peer;
-
-    public StatusCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
-    }
-
+public record StatusCommand(PeerOptions peer) implements Command {
     @Override
     public Usage usage() {
         return peer.usage("Shows the state of the mesh, and whether all peers agree.")
@@ -83,24 +76,25 @@ public final class StatusCommand implements Command {
     /// Prints the summary. Nodes, mappings and cuts are fetched in a separate session, so that the
     /// convergence line stays last even if that session fails or warns about missing hosts.
     private void print(StatusSummary summary, String meshName, boolean knowsSettings) {
-        summary.hosts(meshName).forEach(this::printLine);
+        Terminal terminal = peer.terminal();
+        summary.hosts(meshName).forEach(terminal::printLine);
         try (MeshClient client = peer.connect()) {
-            StatusSummary.contents(client).forEach(this::printLine);
+            StatusSummary.contents(client).forEach(terminal::printLine);
         } catch (ConfigurationException | MeshClientException e) {
-            printLine(
+            terminal.printLine(
                     StatusSummary.problem(
                             "cannot list nodes, mappings and cuts: " + e.getMessage()));
         }
         if (knowsSettings) {
-            printLine(summary.dashboard());
+            terminal.printLine(summary.dashboard());
         }
-        summary.problems().forEach(this::printLine);
+        summary.problems().forEach(terminal::printLine);
         // The check dials the nodes of the peer's host, which a forwarded port does not lead to.
         if (new ReportedSettings(summary.settings()).nodeTls() && !peer.isForwarded()) {
-            clearText().map(StatusSummary::problem).forEach(this::printLine);
+            clearText().map(StatusSummary::problem).forEach(terminal::printLine);
         }
-        printLine("");
-        printLine(summary.convergenceLine());
+        terminal.printLine("");
+        terminal.printLine(summary.convergenceLine());
     }
 
     private Stream<String> clearText() {
@@ -110,9 +104,5 @@ public final class StatusCommand implements Command {
         } catch (ConfigurationException | MeshClientException e) {
             return Stream.of("cannot check that the nodes use TLS: " + e.getMessage());
         }
-    }
-
-    private void printLine(String line) {
-        peer.terminal().out().println(Table.printable(line));
     }
 }

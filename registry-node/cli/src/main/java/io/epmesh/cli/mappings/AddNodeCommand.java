@@ -15,7 +15,6 @@ import io.epmesh.cli.nodes.NodeRows;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Polling;
 import io.epmesh.cli.terminal.Table;
-import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
@@ -40,8 +39,8 @@ public final class AddNodeCommand implements Command {
     private boolean override;
     private boolean hidesRegistration;
 
-    public AddNodeCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public AddNodeCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.nodes.NodeRows;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
-import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NaturalOrder;
 import java.io.IOException;
@@ -16,13 +15,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// The command `mappings`.
-public final class MappingsCommand implements Command {
-    private final PeerOptions peer;
-
-    public MappingsCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
-    }
-
+public record MappingsCommand(PeerOptions peer) implements Command {
     @Override
     public Usage usage() {
         return peer.usage("Lists the mappings of the mesh.")

@@ -18,8 +18,6 @@ import io.epmesh.cli.nodes.NodeRows;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
 import io.epmesh.cli.terminal.Progress;
-import io.epmesh.cli.terminal.Table;
-import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.gossip.Limits;
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
@@ -48,8 +46,8 @@ public final class MappingsImportCommand implements Command {
     private boolean dryRun;
     private Optional<Glob> prune = Optional.empty();
 
-    public MappingsImportCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public MappingsImportCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override
@@ -188,8 +186,7 @@ public final class MappingsImportCommand implements Command {
         if (peer.format == Format.TABLE) {
             plan.rows(Action.ADDED).forEach(row -> printDryRun("add", row.request()));
             plan.rows(Action.REPLACED).forEach(row -> printDryRun("replace", row.request()));
-            removals.forEach(
-                    node -> peer.terminal().out().println(Table.printable("would remove " + node)));
+            removals.forEach(node -> peer.terminal().printLine("would remove " + node));
         }
         return ExitCode.OK;
     }
@@ -231,11 +228,7 @@ public final class MappingsImportCommand implements Command {
 
     private void printDryRun(String verb, MappingRequest request) {
         String endpoint = NodeRows.endpoint(request.address().orElseThrow(), request.port());
-        peer.terminal()
-                .out()
-                .println(
-                        Table.printable(
-                                "would %s %s at %s".formatted(verb, request.node(), endpoint)));
+        peer.terminal().printLine("would %s %s at %s".formatted(verb, request.node(), endpoint));
     }
 
     private void summarize(ImportPlan plan, int notMappings, int removed) throws IOException {

@@ -5,7 +5,6 @@ import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
-import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.FullName;
 import java.io.IOException;
 
@@ -14,8 +13,8 @@ public final class RemoveNodeCommand implements Command {
     private final PeerOptions peer;
     private String node = "";
 
-    public RemoveNodeCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public RemoveNodeCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override

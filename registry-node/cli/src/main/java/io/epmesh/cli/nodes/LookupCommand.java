@@ -10,7 +10,6 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.NodeFinder;
 import io.epmesh.cli.session.PeerOptions;
-import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
@@ -25,8 +24,8 @@ public final class LookupCommand implements Command {
     private final PeerOptions peer;
     private String node = "";
 
-    public LookupCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public LookupCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
-import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import java.io.IOException;
@@ -19,8 +18,8 @@ public final class NamesCommand implements Command {
     private @Nullable String match;
     private Scope scope = Scope.MESH;
 
-    public NamesCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public NamesCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override

@@ -18,7 +18,6 @@ import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.NodeFinder;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
-import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.doctor.NodeRoute;
 import io.epmesh.doctor.inspection.SystemInspector;
 import io.epmesh.epmd.handshake.Cookie;
@@ -70,8 +69,8 @@ public final class ShellCommand implements Command {
         THROUGH_SESSION
     }
 
-    public ShellCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public ShellCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override

@@ -15,7 +15,6 @@ import io.epmesh.cli.command.HelpText;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
-import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Terms;
 import io.epmesh.names.NaturalOrder;
 import java.io.IOException;
@@ -26,17 +25,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /// The command `cables`.
-public final class CablesCommand implements Command {
+public record CablesCommand(PeerOptions peer) implements Command {
     private static final Comparator<CableEntry> ORDER =
             Comparator.comparing(CableEntry::peer, NaturalOrder.TEXTS)
                     .thenComparing(it -> it.cable().source(), NaturalOrder.TEXTS)
                     .thenComparing(it -> it.cable().target(), NaturalOrder.TEXTS);
-
-    private final PeerOptions peer;
-
-    public CablesCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
-    }
 
     @Override
     public Usage usage() {

@@ -10,7 +10,6 @@ import io.epmesh.cli.command.HelpText;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.PeerOptions;
-import io.epmesh.cli.terminal.Terminal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -25,8 +24,8 @@ public final class FixCommand implements Command {
     private boolean all;
     private @Nullable RuleId rule;
 
-    public FixCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public FixCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.HelpText;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
-import io.epmesh.cli.terminal.Terminal;
 import java.io.IOException;
 
 /// The command `partition`.
@@ -12,8 +11,8 @@ public final class PartitionCommand implements Command {
     private final PeerOptions peer;
     private final RuleOptions rule = new RuleOptions();
 
-    public PartitionCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public PartitionCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.epmesh.cli.command.HelpText;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.PeerOptions;
-import io.epmesh.cli.terminal.Terminal;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -21,8 +20,8 @@ public final class SlowCommand implements Command {
     private String jitter = "0ms";
     private Optional<Bandwidth> bandwidth = Optional.empty();
 
-    public SlowCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public SlowCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override

@@ -22,7 +22,6 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
-import io.epmesh.cli.terminal.Terminal;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
@@ -46,8 +45,8 @@ public final class EnvCommand implements Command {
     private boolean tls;
     private boolean ipv6;
 
-    public EnvCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public EnvCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override

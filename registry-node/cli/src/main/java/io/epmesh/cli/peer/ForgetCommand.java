@@ -45,8 +45,8 @@ public final class ForgetCommand implements Command {
     /// @param label the name for the text output
     private record Result(String name, String label, WriteOutcome outcome) {}
 
-    public ForgetCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public ForgetCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override
@@ -193,10 +193,7 @@ public final class ForgetCommand implements Command {
             String label = result.label();
             switch (result.outcome()) {
                 case WriteOutcome.Done _ ->
-                        terminal.out()
-                                .println(
-                                        Table.printable(
-                                                (dryRun ? "would forget " : "forgot ") + label));
+                        terminal.printLine((dryRun ? "would forget " : "forgot ") + label);
                 case WriteOutcome.Refused(String reason) ->
                         terminal.error("%s: refused: %s".formatted(label, reason));
                 case WriteOutcome.Unknown(String reason) ->

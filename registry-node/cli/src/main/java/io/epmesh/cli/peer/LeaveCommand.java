@@ -4,18 +4,11 @@ import io.epmesh.api.session.MeshClient;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
-import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.gossip.WriteOutcome;
 import java.io.IOException;
 
 /// The command `leave`.
-public final class LeaveCommand implements Command {
-    private final PeerOptions peer;
-
-    public LeaveCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
-    }
-
+public record LeaveCommand(PeerOptions peer) implements Command {
     @Override
     public Usage usage() {
         return peer.usage("Makes the peer leave the mesh and exit.")

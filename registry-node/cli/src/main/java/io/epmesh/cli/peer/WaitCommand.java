@@ -13,7 +13,6 @@ import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Polling;
 import io.epmesh.cli.terminal.Table;
-import io.epmesh.cli.terminal.Terminal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,8 +29,8 @@ public final class WaitCommand implements Command {
     /// Why the last attempt failed; empty if the host is ready, or only its resolver is slow.
     private Optional<String> failure = Optional.empty();
 
-    public WaitCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public WaitCommand(PeerOptions peer) {
+        this.peer = peer;
     }
 
     @Override

@@ -213,17 +213,15 @@ public final class PeerOptions {
     }
 
     public int write(Success success, Function<MeshClient, WriteOutcome> write) throws IOException {
-        return withSession(
-                this::connectToWrite,
-                client ->
-                        switch (write.apply(client)) {
-                            case WriteOutcome.Done done -> {
-                                success.print(client, done);
-                                yield ExitCode.OK;
-                            }
-                            case WriteOutcome.Refused(String reason) -> refused(reason);
-                            case WriteOutcome.Unknown(String reason) -> unknown(reason);
-                        });
+        return change(client ->
+                switch (write.apply(client)) {
+                    case WriteOutcome.Done done -> {
+                        success.print(client, done);
+                        yield ExitCode.OK;
+                    }
+                    case WriteOutcome.Refused(String reason) -> refused(reason);
+                    case WriteOutcome.Unknown(String reason) -> unknown(reason);
+                });
     }
 
     /// Runs an action in a session that may write. A failure is printed as one sentence.
@@ -235,24 +233,22 @@ public final class PeerOptions {
     public int changeRules(
             Function<RuleResult, String> done, Function<MeshClient, RuleResult> change)
             throws IOException {
-        return withSession(
-                this::connectToWrite,
-                client -> {
-                    RuleResult result = change.apply(client);
-                    return switch (result.outcome()) {
-                        case WriteOutcome.Done _ -> {
-                            switch (format) {
-                                case JSON -> json(out -> CableJson.done(out, result));
-                                case TABLE ->
-                                        RuleOutput.print(
-                                                done.apply(result), result, client, terminal.out());
-                            }
-                            yield result.warnings().isEmpty() ? ExitCode.OK : ExitCode.NO;
-                        }
-                        case WriteOutcome.Refused(String reason) -> refused(reason);
-                        case WriteOutcome.Unknown(String reason) -> unknown(reason);
-                    };
-                });
+        return change(client -> {
+            RuleResult result = change.apply(client);
+            return switch (result.outcome()) {
+                case WriteOutcome.Done _ -> {
+                    switch (format) {
+                        case JSON -> json(out -> CableJson.done(out, result));
+                        case TABLE ->
+                                RuleOutput.print(
+                                        done.apply(result), result, client, terminal.out());
+                    }
+                    yield result.warnings().isEmpty() ? ExitCode.OK : ExitCode.NO;
+                }
+                case WriteOutcome.Refused(String reason) -> refused(reason);
+                case WriteOutcome.Unknown(String reason) -> unknown(reason);
+            };
+        });
     }
 
     private int refused(String reason) {
@@ -279,7 +275,7 @@ public final class PeerOptions {
     /// Writes one line of a result that arrives in pieces.
     public void line(String text, Json json) throws IOException {
         switch (format) {
-            case TABLE -> terminal.out().println(Table.printable(text));
+            case TABLE -> terminal.printLine(text);
             case JSON -> json(json);
         }
     }
@@ -369,11 +365,7 @@ public final class PeerOptions {
 
     /// The configuration of this host's peer; empty if none is running.
     public Optional<Sources> sourcesOfPeer() throws ConfigurationException {
-        return sourcesOfPeer(port());
-    }
-
-    /// The configuration of the peer at a port of this host; empty if none answers there.
-    public Optional<Sources> sourcesOfPeer(int port) throws ConfigurationException {
+        int port = port();
         try (MeshClient client = connectHere(port, timing().session())) {
             return Optional.of(sourcesOf(client.settings(), port));
         } catch (MeshClientException noPeer) {

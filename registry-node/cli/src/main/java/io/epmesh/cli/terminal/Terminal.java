@@ -14,6 +14,11 @@ public record Terminal(
         environment = Map.copyOf(environment);
     }
 
+    /// Prints a line of a result, which may contain text from other hosts.
+    public void printLine(String text) {
+        out.println(Table.printable(text));
+    }
+
     public void error(String sentence) {
         err.println("epmesh: " + Table.printable(sentence));
     }
