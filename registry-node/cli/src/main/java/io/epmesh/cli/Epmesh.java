@@ -130,6 +130,9 @@ public final class Epmesh {
     public static int run(Terminal terminal, Starter starter, String... arguments) {
         try {
             return new Epmesh(terminal, starter).run(List.of(arguments));
+        } catch (ConfigurationException e) {
+            terminal.error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
             // Uncaught, this would give exit code 1, which scripts read as a negative result.
         } catch (Exception | Error bug) {
             terminal.error("internal error. Please report it with the following lines");
@@ -141,13 +144,8 @@ public final class Epmesh {
     }
 
     private int run(List<String> words) throws Exception {
-        try {
-            for (String word : words.stream().takeWhile(it -> !it.equals("--")).toList()) {
-                Secrets.refuseKey(word, "an argument");
-            }
-        } catch (ConfigurationException e) {
-            terminal.error(String.valueOf(e.getMessage()));
-            return ExitCode.USAGE;
+        for (String word : words.stream().takeWhile(it -> !it.equals("--")).toList()) {
+            Secrets.refuseKey(word, "an argument");
         }
         Optional<Call> call = call(words);
         if (call.isPresent()) {

@@ -25,16 +25,10 @@ record VersionCommand(PeerOptions peer) implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() throws IOException, ConfigurationException {
         Map<String, String> versions = new LinkedHashMap<>();
         versions.put("version", SoftwareVersion.text());
-        Optional<Welcome> welcome;
-        try {
-            welcome = welcome();
-        } catch (ConfigurationException e) {
-            peer.terminal().error(String.valueOf(e.getMessage()));
-            return ExitCode.USAGE;
-        }
+        Optional<Welcome> welcome = welcome();
         welcome.ifPresent(w -> {
             versions.put("peer", w.peer());
             versions.put("peerVersion", w.software());

@@ -1,5 +1,7 @@
 package io.epmesh.cli.command;
 
+import io.epmesh.api.config.ConfigurationException;
+
 /// A command of the program. Each run creates a new instance.
 public interface Command {
     /// The options and operands, which are read before [#run()].
@@ -9,6 +11,7 @@ public interface Command {
     ///
     /// @return exit code of the program
     /// @throws UsageException if the arguments do not fit together
+    /// @throws ConfigurationException if a setting is wrong; the program prints its message
     /// @throws Exception on a bug, or if the terminal cannot be written
     int run() throws Exception;
 }

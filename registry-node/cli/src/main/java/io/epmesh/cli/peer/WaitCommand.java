@@ -41,15 +41,10 @@ public final class WaitCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() throws IOException, ConfigurationException {
         Polling polling = new Polling(time(), peer.timing());
-        try {
-            while (!isReady(polling.remaining()) && polling.pause()) {
-                // the peer may be starting, or looking for others
-            }
-        } catch (ConfigurationException e) {
-            peer.terminal().error(String.valueOf(e.getMessage()));
-            return ExitCode.USAGE;
+        while (!isReady(polling.remaining()) && polling.pause()) {
+            // the peer may be starting, or looking for others
         }
         if (failure.isPresent()) {
             peer.terminal().error(Table.printable(failure.get()));
