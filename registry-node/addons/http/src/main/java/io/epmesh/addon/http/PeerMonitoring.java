@@ -39,15 +39,14 @@ public final class PeerMonitoring implements Monitoring {
         this.meshName = core.configuration.gossip().meshName();
         this.metrics =
                 new PeerMetrics(
-                        new PeerMetrics.Sources(
-                                meshName,
-                                core.mesh,
-                                relay,
-                                epmd::statistics,
-                                () -> core.registry.replication().running().statistics(),
-                                core.registry.network()::current,
-                                core.sessions::open,
-                                dns::statistics));
+                        meshName,
+                        core.mesh,
+                        relay,
+                        epmd::statistics,
+                        () -> core.registry.replication().running().statistics(),
+                        core.registry.network()::current,
+                        core.sessions::open,
+                        dns::statistics);
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.epmesh.addon.http.metrics;
 
-import java.util.Locale;
-
 /// Writes metrics one after another in Prometheus' text format, version 0.0.4. Not thread-safe.
 ///
 /// Names of counters end in `_total`, times are in seconds, sizes in bytes. Each label has a fixed
@@ -11,20 +9,23 @@ final class Exposition {
     private final StringBuilder text = new StringBuilder();
     private String name = "";
 
-    Exposition() {}
+    Exposition counter(String metric, String help) {
+        return metric(metric, "counter", help);
+    }
 
-    enum MetricType {
-        COUNTER,
-        GAUGE,
-        HISTOGRAM
+    Exposition gauge(String metric, String help) {
+        return metric(metric, "gauge", help);
+    }
+
+    Exposition histogram(String metric, String help) {
+        return metric(metric, "histogram", help);
     }
 
     /// Starts a metric, to which the following samples belong.
-    Exposition metric(String metric, MetricType type, String help) {
+    private Exposition metric(String metric, String type, String help) {
         name = metric;
         text.append("# HELP ").append(metric).append(' ').append(escaped(help, false));
-        text.append("\n# TYPE ").append(metric).append(' ');
-        text.append(type.name().toLowerCase(Locale.ROOT)).append('\n');
+        text.append("\n# TYPE ").append(metric).append(' ').append(type).append('\n');
         return this;
     }
 

@@ -1,7 +1,6 @@
 package io.epmesh.addon.http.metrics;
 
 import io.epmesh.addon.dns.DnsStatistics;
-import io.epmesh.addon.http.metrics.Exposition.MetricType;
 import io.epmesh.addon.relay.api.CableEntry;
 import io.epmesh.addon.relay.api.CableView;
 import io.epmesh.addon.relay.api.Gatekeeper;
@@ -9,6 +8,7 @@ import io.epmesh.addon.relay.api.RelayStatistics;
 import io.epmesh.addon.relay.rules.RuleEntry;
 import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.disk.UnwrittenFile;
+import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Status;
 import io.epmesh.core.log.DaemonLog;
@@ -23,7 +23,6 @@ import io.epmesh.names.table.NameCounts;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -31,56 +30,46 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/// A peer's metrics for Prometheus; `docs/reference/metrics.md` lists them. Thread-safe.
-public final class PeerMetrics {
+/// A peer's metrics for Prometheus; `docs/reference/metrics.md` lists them. Each scrape reads the
+/// components again. Thread-safe.
+public record PeerMetrics(
+        String meshName,
+        Mesh mesh,
+        RelayStatistics relay,
+        Supplier<EpmdStatistics> epmd,
+        Supplier<GossipStatistics> gossip,
+        Supplier<Optional<MeshNetwork>> network,
+        Supplier<Long> sessions,
+        Supplier<DnsStatistics> dns) {
     /// Formatting iterates over all names, so it must not run on the gossip or relay thread that
     /// delivers the figures.
     private static final Executor WRITER = Thread.ofVirtual().name("metrics")::start;
-
-    private final Sources sources;
-
-    /// The sources read at each scrape.
-    public record Sources(
-            String meshName,
-            Mesh mesh,
-            RelayStatistics relay,
-            Supplier<EpmdStatistics> epmd,
-            Supplier<GossipStatistics> gossip,
-            Supplier<Optional<MeshNetwork>> network,
-            Supplier<Long> sessions,
-            Supplier<DnsStatistics> dns) {}
-
-    public PeerMetrics(Sources sources) {
-        this.sources = sources;
-    }
 
     /// Returns the metrics as text. Waits up to about a second for the state digests of this peer's
     /// gossip neighbours. Only the neighbours are queried, because every host is scraped every few
     /// seconds, and the cost of a scrape must not grow with the mesh.
     public CompletionStage<String> text() {
-        return sources.mesh()
-                .statusNearby()
+        return mesh.statusNearby()
                 .thenCombineAsync(
-                        sources.relay().ownCables(),
+                        relay.ownCables(),
                         (status, cables) -> {
                             Exposition out = new Exposition();
-                            Readiness own = sources.mesh().readiness(Optional.empty());
+                            Readiness own = mesh.readiness(Optional.empty());
                             build(out);
-                            mesh(out, sources.meshName(), own.joined());
-                            epmd(out, sources.epmd().get());
-                            dns(out, sources.dns().get());
-                            names(out, sources.mesh().counts());
-                            peers(out, sources.mesh().peers());
+                            mesh(out, meshName, own.joined());
+                            epmd(out, epmd.get());
+                            dns(out, dns.get());
+                            names(out, mesh.counts());
+                            peers(out, mesh.peers());
                             status(out, status, own.joined());
                             unwritten(out, own.unwritten());
-                            gossip(out, sources.gossip().get());
-                            sources.network().get().ifPresent(network -> network(out, network));
+                            gossip(out, gossip.get());
+                            network.get().ifPresent(it -> network(out, it));
                             cables(out, cables);
-                            out.metric("epmesh_sessions", MetricType.GAUGE, "Open mesh sessions.")
-                                    .sample(sources.sessions().get());
-                            out.metric(
+                            out.gauge("epmesh_sessions", "Open mesh sessions.")
+                                    .sample(sessions.get());
+                            out.counter(
                                             "epmesh_log_dropped_total",
-                                            MetricType.COUNTER,
                                             "Log lines dropped because nobody read the output.")
                                     .sample(DaemonLog.dropped());
                             ProcessMetrics.write(out);
@@ -90,61 +79,44 @@ public final class PeerMetrics {
     }
 
     private static void build(Exposition out) {
-        out.metric("epmesh_build_info", MetricType.GAUGE, "1, with the versions as labels.")
+        out.gauge("epmesh_build_info", "1, with the versions as labels.")
                 .sample(1, "version", SoftwareVersion.text(), "java", Runtime.version().toString());
     }
 
     private static void mesh(Exposition out, String name, boolean hasJoined) {
-        out.metric("epmesh_mesh_info", MetricType.GAUGE, "1, with the mesh's name as a label.")
+        out.gauge("epmesh_mesh_info", "1, with the mesh's name as a label.")
                 .sample(1, "mesh", name);
-        out.metric(
-                        "epmesh_joined",
-                        MetricType.GAUGE,
-                        "1 if this peer has joined its mesh, otherwise 0.")
+        out.gauge("epmesh_joined", "1 if this peer has joined its mesh, otherwise 0.")
                 .sample(hasJoined ? 1 : 0);
     }
 
     private static void epmd(Exposition out, EpmdStatistics epmd) {
-        out.metric(
-                        "epmesh_lookups_total",
-                        MetricType.COUNTER,
-                        "Lookups on the EPMD port, by result.")
+        out.counter("epmesh_lookups_total", "Lookups on the EPMD port, by result.")
                 .sample(epmd.lookupsFound(), "result", "found")
                 .sample(epmd.lookupsMissing(), "result", "missing");
-        out.metric(
-                        "epmesh_epmd_connections_total",
-                        MetricType.COUNTER,
-                        "Connections accepted by the EPMD port.")
+        out.counter("epmesh_epmd_connections_total", "Connections accepted by the EPMD port.")
                 .sample(epmd.connections());
-        out.metric("epmesh_epmd_replies_total", MetricType.COUNTER, "Replies from the EPMD port.")
+        out.counter("epmesh_epmd_replies_total", "Replies from the EPMD port.")
                 .sample(epmd.replies());
-        out.metric(
-                        "epmesh_epmd_closed_total",
-                        MetricType.COUNTER,
-                        "Connections closed by the EPMD port, by reason.")
+        out.counter("epmesh_epmd_closed_total", "Connections closed by the EPMD port, by reason.")
                 .sample(epmd.violations(), "reason", "protocol")
                 .sample(epmd.notAllowed(), "reason", "not-allowed")
                 .sample(epmd.timeouts(), "reason", "timeout")
                 .sample(epmd.turnedAway(), "reason", "too-many");
-        out.metric(
+        out.counter(
                         "epmesh_epmd_accept_failures_total",
-                        MetricType.COUNTER,
                         "Failed accepts, usually for lack of file descriptors.")
                 .sample(epmd.acceptFailures());
     }
 
     private static void dns(Exposition out, DnsStatistics dns) {
-        out.metric("epmesh_dns_queries_total", MetricType.COUNTER, "Queries on the DNS port.")
-                .sample(dns.queries());
-        out.metric(
-                        "epmesh_dns_malformed_total",
-                        MetricType.COUNTER,
-                        "Malformed messages that the DNS port dropped.")
+        out.counter("epmesh_dns_queries_total", "Queries on the DNS port.").sample(dns.queries());
+        out.counter("epmesh_dns_malformed_total", "Malformed messages that the DNS port dropped.")
                 .sample(dns.malformed());
     }
 
     private static void names(Exposition out, NameCounts counts) {
-        out.metric("epmesh_names", MetricType.GAUGE, "Names in the mesh, by source and state.");
+        out.gauge("epmesh_names", "Names in the mesh, by source and state.");
         for (NodeEntry.Source source : NodeEntry.Source.values()) {
             for (NodeEntry.State state : NodeEntry.State.values()) {
                 if (source == NodeEntry.Source.STATIC
@@ -155,13 +127,12 @@ public final class PeerMetrics {
                 out.sample(
                         counts.winners().getOrDefault(new NameCounts.Kind(source, state), 0),
                         "source",
-                        lower(source),
+                        MeshJson.lower(source),
                         "state",
-                        lower(state));
+                        MeshJson.lower(state));
             }
         }
-        out.metric("epmesh_conflicts", MetricType.GAUGE, "Names with more than one entry.")
-                .sample(counts.conflicts());
+        out.gauge("epmesh_conflicts", "Names with more than one entry.").sample(counts.conflicts());
     }
 
     private static void peers(Exposition out, Iterator<PeerEntry> peers) {
@@ -172,88 +143,65 @@ public final class PeerMetrics {
             counts.merge(peer.state(), 1L, Long::sum);
             registrations += peer.self() ? peer.names() : 0;
         }
-        out.metric("epmesh_peers", MetricType.GAUGE, "Known peers, including this one, by state.");
+        out.gauge("epmesh_peers", "Known peers, including this one, by state.");
         for (PeerEntry.State state : PeerEntry.State.values()) {
-            out.sample(counts.getOrDefault(state, 0L), "state", lower(state));
+            out.sample(counts.getOrDefault(state, 0L), "state", MeshJson.lower(state));
         }
-        out.metric("epmesh_registrations", MetricType.GAUGE, "Nodes registered with this peer.")
-                .sample(registrations);
+        out.gauge("epmesh_registrations", "Nodes registered with this peer.").sample(registrations);
     }
 
     private static void status(Exposition out, Status status, boolean hasJoined) {
-        out.metric(
+        out.gauge(
                         "epmesh_converged",
-                        MetricType.GAUGE,
                         "1 if this peer has joined and has its neighbours' data, otherwise 0.")
                 .sample(hasJoined && status.converged() ? 1 : 0);
-        out.metric(
+        out.gauge(
                         "epmesh_digest_groups",
-                        MetricType.GAUGE,
                         "Groups of these peers with the same data; 1 when converged.")
                 .sample(status.groups().size());
-        out.metric(
-                        "epmesh_silent_peers",
-                        MetricType.GAUGE,
-                        "Live neighbours that did not answer this scrape in time.")
+        out.gauge("epmesh_silent_peers", "Live neighbours that did not answer this scrape in time.")
                 .sample(status.silent().size());
     }
 
     private static void unwritten(Exposition out, List<UnwrittenFile> files) {
-        out.metric(
-                "epmesh_file_unwritten",
-                MetricType.GAUGE,
-                "1 while the peer cannot write this file, otherwise 0.");
+        out.gauge("epmesh_file_unwritten", "1 while the peer cannot write this file, otherwise 0.");
         for (UnwrittenFile.Kind kind : UnwrittenFile.Kind.values()) {
             out.sample(files.stream().anyMatch(it -> it.is(kind)) ? 1 : 0, "kind", kind.label());
         }
     }
 
     private static void gossip(Exposition out, GossipStatistics gossip) {
-        out.metric(
+        out.counter(
                 "epmesh_gossip_messages_total",
-                MetricType.COUNTER,
                 "Gossip messages, by type. A message to several peers counts once for each.");
         traffic(out, gossip, GossipStatistics.Count::messages);
-        out.metric(
-                "epmesh_gossip_bytes_total",
-                MetricType.COUNTER,
-                "Bytes of gossip messages, by type.");
+        out.counter("epmesh_gossip_bytes_total", "Bytes of gossip messages, by type.");
         traffic(out, gossip, GossipStatistics.Count::bytes);
-        out.metric("epmesh_gossip_queue", MetricType.GAUGE, "Tasks waiting for the gossip thread.")
+        out.gauge("epmesh_gossip_queue", "Tasks waiting for the gossip thread.")
                 .sample(gossip.queued());
-        out.metric(
+        out.counter(
                         "epmesh_gossip_queue_dropped_total",
-                        MetricType.COUNTER,
                         "Gossip messages dropped because the queue was full.")
                 .sample(gossip.dropped());
-        out.metric(
+        out.counter(
                         "epmesh_stalls_total",
-                        MetricType.COUNTER,
                         "How often gossip or the journal spent more than 5 s on one task.")
                 .sample(gossip.stalls());
-        out.metric(
-                        "epmesh_writer_ids",
-                        MetricType.GAUGE,
-                        "Writer ids that the mesh has used, of at most 65536.")
+        out.gauge("epmesh_writer_ids", "Writer ids that the mesh has used, of at most 65536.")
                 .sample(gossip.writers());
         syncs(out, gossip.syncs());
         membership(out, gossip.membership());
     }
 
     private static void membership(Exposition out, MembershipStatistics membership) {
-        out.metric(
+        out.gauge(
                         "epmesh_health_multiplier",
-                        MetricType.GAUGE,
                         "Factor on this peer's timeouts: 1 if all answers are prompt, 8 at most.")
                 .sample(membership.healthMultiplier());
-        out.metric(
-                        "epmesh_suspicions_total",
-                        MetricType.COUNTER,
-                        "How often another peer became suspect here.")
+        out.counter("epmesh_suspicions_total", "How often another peer became suspect here.")
                 .sample(membership.suspicions());
-        out.metric(
+        out.counter(
                         "epmesh_refutations_total",
-                        MetricType.COUNTER,
                         "How often this peer has refuted a suspicion of itself.")
                 .sample(membership.refutations());
     }
@@ -271,10 +219,8 @@ public final class PeerMetrics {
     }
 
     private static void syncs(Exposition out, GossipStatistics.Timings syncs) {
-        out.metric(
-                "epmesh_journal_sync_seconds",
-                MetricType.HISTOGRAM,
-                "Time the disk took to make mappings durable.");
+        out.histogram(
+                "epmesh_journal_sync_seconds", "Time the disk took to make mappings durable.");
         long sum = 0;
         for (GossipStatistics.Timings.Bucket bucket : syncs.buckets()) {
             sum += bucket.count();
@@ -288,61 +234,43 @@ public final class PeerMetrics {
     }
 
     private static void network(Exposition out, MeshNetwork network) {
-        out.metric(
+        out.counter(
                         "epmesh_gossip_unsent_total",
-                        MetricType.COUNTER,
                         "Gossip messages that could not be handed to the network.")
                 .sample(network.dropped());
-        out.metric(
+        out.counter(
                         "epmesh_gossip_frames_dropped_total",
-                        MetricType.COUNTER,
                         "Gossip frames that found no connection, or no room in its queue.")
                 .sample(network.counters().droppedFrames());
-        out.metric(
+        out.counter(
                         "epmesh_gossip_dials_total",
-                        MetricType.COUNTER,
                         "Connections to other peers that this peer has tried to open.")
                 .sample(network.counters().dials());
-        out.metric(
+        out.counter(
                         "epmesh_gossip_dials_deferred_total",
-                        MetricType.COUNTER,
                         "Dials that were put off because this peer had dialled too often.")
                 .sample(network.counters().deferredDials());
-        out.metric(
-                        "epmesh_failed_joins_total",
-                        MetricType.COUNTER,
-                        "Failed attempts to join the mesh.")
+        out.counter("epmesh_failed_joins_total", "Failed attempts to join the mesh.")
                 .sample(network.failedJoins());
-        out.metric(
+        out.counter(
                         "epmesh_strangers_refused_total",
-                        MetricType.COUNTER,
                         "Connections and frames on the gossip port that did not come from a peer.")
                 .sample(network.refused());
     }
 
     private void cables(Exposition out, List<CableEntry> cables) {
-        out.metric("epmesh_cables", MetricType.GAUGE, "Cables of this peer's relay, by state.");
+        out.gauge("epmesh_cables", "Cables of this peer's relay, by state.");
         for (CableView.State state : CableView.State.values()) {
             out.sample(
                     cables.stream().filter(it -> it.cable().state() == state).count(),
                     "state",
-                    lower(state));
+                    MeshJson.lower(state));
         }
-        out.metric(
-                        "epmesh_cable_orders",
-                        MetricType.GAUGE,
-                        "Pairs of nodes that are cut or slowed.")
-                .sample(sources.relay().entries().stream().map(RuleEntry::pair).distinct().count());
-        out.metric(
-                "epmesh_cable_resets_total",
-                MetricType.COUNTER,
-                "Connections that the relay reset at a limit.");
+        out.gauge("epmesh_cable_orders", "Pairs of nodes that are cut or slowed.")
+                .sample(relay.entries().stream().map(RuleEntry::pair).distinct().count());
+        out.counter("epmesh_cable_resets_total", "Connections that the relay reset at a limit.");
         for (Gatekeeper.Limit limit : Gatekeeper.Limit.values()) {
-            out.sample(sources.relay().resets(limit), "limit", lower(limit));
+            out.sample(relay.resets(limit), "limit", MeshJson.lower(limit));
         }
-    }
-
-    private static String lower(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT);
     }
 }

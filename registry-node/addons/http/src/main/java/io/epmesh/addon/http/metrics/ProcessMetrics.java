@@ -1,6 +1,5 @@
 package io.epmesh.addon.http.metrics;
 
-import io.epmesh.addon.http.metrics.Exposition.MetricType;
 import io.epmesh.base.system.ProcessFacts;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -14,35 +13,26 @@ final class ProcessMetrics {
     static void write(Exposition out) {
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         if (system instanceof com.sun.management.OperatingSystemMXBean extended) {
-            out.metric(
-                            "process_cpu_seconds_total",
-                            MetricType.COUNTER,
-                            "CPU time used by the peer.")
+            out.counter("process_cpu_seconds_total", "CPU time used by the peer.")
                     .sample(extended.getProcessCpuTime() / 1e9);
         }
-        out.metric(
-                        "process_start_time_seconds",
-                        MetricType.GAUGE,
-                        "Start time of the peer, in seconds since 1970.")
+        out.gauge("process_start_time_seconds", "Start time of the peer, in seconds since 1970.")
                 .sample(ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
         ProcessFacts.residentBytes()
                 .ifPresent(bytes ->
-                        out.metric(
-                                        "process_resident_memory_bytes",
-                                        MetricType.GAUGE,
-                                        "Resident memory of the peer.")
+                        out.gauge("process_resident_memory_bytes", "Resident memory of the peer.")
                                 .sample(bytes));
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         MemoryUsage nonHeap = ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage();
-        out.metric("jvm_memory_used_bytes", MetricType.GAUGE, "Memory in use, by area.")
+        out.gauge("jvm_memory_used_bytes", "Memory in use, by area.")
                 .sample(heap.getUsed(), "area", "heap")
                 .sample(nonHeap.getUsed(), "area", "nonheap");
-        out.metric("jvm_memory_committed_bytes", MetricType.GAUGE, "Committed memory, by area.")
+        out.gauge("jvm_memory_committed_bytes", "Committed memory, by area.")
                 .sample(heap.getCommitted(), "area", "heap")
                 .sample(nonHeap.getCommitted(), "area", "nonheap");
-        out.metric("jvm_memory_max_bytes", MetricType.GAUGE, "Maximum heap size.")
+        out.gauge("jvm_memory_max_bytes", "Maximum heap size.")
                 .sample(heap.getMax(), "area", "heap");
-        out.metric("jvm_threads_current", MetricType.GAUGE, "Platform threads.")
+        out.gauge("jvm_threads_current", "Platform threads.")
                 .sample(ManagementFactory.getThreadMXBean().getThreadCount());
         long collections = 0;
         long millis = 0;
@@ -50,12 +40,8 @@ final class ProcessMetrics {
             collections += gc.getCollectionCount();
             millis += gc.getCollectionTime();
         }
-        out.metric("jvm_gc_collections_total", MetricType.COUNTER, "Garbage collections.")
-                .sample(collections);
-        out.metric(
-                        "jvm_gc_collection_seconds_total",
-                        MetricType.COUNTER,
-                        "Time spent on garbage collection.")
+        out.counter("jvm_gc_collections_total", "Garbage collections.").sample(collections);
+        out.counter("jvm_gc_collection_seconds_total", "Time spent on garbage collection.")
                 .sample(millis / 1e3);
     }
 }

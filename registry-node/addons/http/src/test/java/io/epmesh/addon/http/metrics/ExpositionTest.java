@@ -2,7 +2,6 @@ package io.epmesh.addon.http.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.addon.http.metrics.Exposition.MetricType;
 import org.junit.jupiter.api.Test;
 
 class ExpositionTest {
@@ -10,9 +9,9 @@ class ExpositionTest {
     void text_hasHelpTypeAndSamples_escaped() {
         String text =
                 new Exposition()
-                        .metric("a_total", MetricType.COUNTER, "Back\\slash, \"quote\"\nand line.")
+                        .counter("a_total", "Back\\slash, \"quote\"\nand line.")
                         .sample(3, "result", "x\"y\\z\n", "way", "in")
-                        .metric("b_seconds", MetricType.HISTOGRAM, "B.")
+                        .histogram("b_seconds", "B.")
                         .sample("_sum", 0.25)
                         .sample(-1)
                         .toString();

@@ -77,15 +77,14 @@ class PeerMetricsTest {
                         _ -> {})) {
             PeerMetrics metrics =
                     new PeerMetrics(
-                            new PeerMetrics.Sources(
-                                    "staging",
-                                    mesh,
-                                    rules,
-                                    this::epmd,
-                                    PeerMetricsTest::gossip,
-                                    Optional::empty,
-                                    () -> 0L,
-                                    () -> DnsStatistics.NONE));
+                            "staging",
+                            mesh,
+                            rules,
+                            this::epmd,
+                            PeerMetricsTest::gossip,
+                            Optional::empty,
+                            () -> 0L,
+                            () -> DnsStatistics.NONE);
             return metrics.text().toCompletableFuture().get(HANG.toSeconds(), TimeUnit.SECONDS);
         }
     }
