@@ -45,27 +45,27 @@ public final class HttpInterface implements AutoCloseable {
     private static final long CLOSE_MILLIS = 2_000;
     private static final long REVIEW_SECONDS = 2;
 
+    private final Api api;
+    private final EventStreams streams;
+    private final AccessPolicy policy;
     private final IoThread group;
-    private final Channel listener;
     private final ChannelGroup accepted;
-
-    private HttpInterface(IoThread group, Channel listener, ChannelGroup accepted) {
-        this.group = group;
-        this.listener = listener;
-        this.accepted = accepted;
-    }
+    private final Channel listener;
 
     /// Starts the server.
     ///
     /// @param address where to listen; port 0 takes any free one
     /// @throws IOException if the address cannot be bound
-    static HttpInterface start(
+    HttpInterface(
             InetSocketAddress address,
             Mesh mesh,
             Rules rules,
             AccessPolicy policy,
             Monitoring monitoring)
             throws IOException {
+        this.api = new Api(mesh, rules, monitoring);
+        this.streams = new EventStreams(mesh);
+        this.policy = policy;
         // Without the family, Java would open 0.0.0.0 for IPv6 too.
         SocketProtocolFamily family =
                 address.getAddress() instanceof Inet4Address
@@ -73,21 +73,18 @@ public final class HttpInterface implements AutoCloseable {
                         : SocketProtocolFamily.INET6;
         ChannelFactory<NioServerSocketChannel> channels =
                 () -> new NioServerSocketChannel(SelectorProvider.provider(), family);
-        IoThread group =
+        group =
                 new IoThread(
                         Thread.ofPlatform().name(policy.key()).daemon().factory(),
                         IoThread.Poller.NIO);
-        ChannelGroup accepted = new DefaultChannelGroup(group.next(), true);
-        Connections connections =
-                new Connections(
-                        accepted, new Api(mesh, rules, monitoring), new EventStreams(mesh), policy);
+        accepted = new DefaultChannelGroup(group.next(), true);
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(group)
                         .channelFactory(channels)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.SO_SNDBUF, MeshSessions.SEND_BUFFER)
-                        .childHandler(connections)
+                        .childHandler(new Connections())
                         .bind(address)
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -101,7 +98,7 @@ public final class HttpInterface implements AutoCloseable {
                                     bound.cause() == null ? "?" : bound.cause().getMessage()),
                     bound.cause());
         }
-        return new HttpInterface(group, bound.channel(), accepted);
+        listener = bound.channel();
     }
 
     public InetSocketAddress address() {
@@ -116,19 +113,7 @@ public final class HttpInterface implements AutoCloseable {
     }
 
     /// Sets up connections, up to the limit. Owned by the port's thread.
-    private static final class Connections extends ChannelInitializer<Channel> {
-        private final ChannelGroup accepted;
-        private final Api api;
-        private final EventStreams streams;
-        private final AccessPolicy policy;
-
-        Connections(ChannelGroup accepted, Api api, EventStreams streams, AccessPolicy policy) {
-            this.accepted = accepted;
-            this.api = api;
-            this.streams = streams;
-            this.policy = policy;
-        }
-
+    private final class Connections extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
             if (!(channel.remoteAddress() instanceof InetSocketAddress client)

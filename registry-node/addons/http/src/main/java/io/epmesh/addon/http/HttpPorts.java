@@ -32,14 +32,14 @@ public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> me
                                     it ->
                                             core.lookups.access().isMeshReader(it)
                                                     || OwnAddresses.contains(it));
-            http = Optional.of(HttpInterface.start(address, core.mesh, rules, policy, monitoring));
+            http = Optional.of(new HttpInterface(address, core.mesh, rules, policy, monitoring));
         }
         if (configuration.metrics().isEmpty()) {
             return new HttpPorts(http, Optional.empty());
         }
         try {
             HttpInterface metrics =
-                    HttpInterface.start(
+                    new HttpInterface(
                             configuration.metrics().get(),
                             core.mesh,
                             rules,

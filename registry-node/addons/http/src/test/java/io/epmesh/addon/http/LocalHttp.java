@@ -12,7 +12,7 @@ final class LocalHttp {
     static HttpInterface start(
             InetSocketAddress address, FakeRelayMesh mesh, Operator operator, Monitoring monitoring)
             throws IOException {
-        return HttpInterface.start(
+        return new HttpInterface(
                 address,
                 mesh,
                 mesh,

@@ -29,7 +29,7 @@ class MetricsPortTest {
     MetricsPortTest() throws IOException {}
 
     private HttpInterface start(int port) throws IOException {
-        return HttpInterface.start(
+        return new HttpInterface(
                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port),
                 mesh,
                 mesh,
