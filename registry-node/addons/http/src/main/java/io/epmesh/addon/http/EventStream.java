@@ -12,9 +12,6 @@ import io.epmesh.names.events.EventHistory;
 import io.epmesh.names.events.EventId;
 import io.epmesh.names.watch.NameUpdate;
 import io.epmesh.names.watch.NameWatch;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufOutputStream;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -29,7 +26,6 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.util.Collections;
 import java.util.Iterator;
@@ -138,13 +134,7 @@ final class EventStream extends ChannelInboundHandlerAdapter {
         if (!ctx.channel().isWritable()) {
             return;
         }
-        ByteBuf bytes = Unpooled.buffer();
-        try (OutputStream out = new ByteBufOutputStream(bytes)) {
-            body.write(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory", e);
-        }
-        ChannelFuture _ = ctx.writeAndFlush(new DefaultHttpContent(bytes));
+        ChannelFuture _ = ctx.writeAndFlush(new DefaultHttpContent(body.toBuffer()));
     }
 
     @Override

@@ -4,11 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.api.json.MeshJson;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufOutputStream;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;
 
@@ -26,25 +23,24 @@ final class JsonList<T> {
 
     /// @param more whether another part follows
     ByteBuf part(boolean more, List<T> elements) {
-        ByteBuf bytes = Unpooled.buffer();
-        try (OutputStream out = new ByteBufOutputStream(bytes)) {
-            if (!begun) {
-                out.write("{\"%s\":[".formatted(field).getBytes(UTF_8));
-                begun = true;
-            }
-            for (T element : elements) {
-                out.write(separator.getBytes(UTF_8));
-                separator = ",";
-                try (JsonGenerator json = MeshJson.generator(out)) {
-                    writer.write(json, element);
-                }
-            }
-            if (!more) {
-                out.write("]}".getBytes(UTF_8));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory", e);
+        Reply.Body body = out -> write(out, more, elements);
+        return body.toBuffer();
+    }
+
+    private void write(OutputStream out, boolean more, List<T> elements) throws IOException {
+        if (!begun) {
+            out.write("{\"%s\":[".formatted(field).getBytes(UTF_8));
+            begun = true;
         }
-        return bytes;
+        for (T element : elements) {
+            out.write(separator.getBytes(UTF_8));
+            separator = ",";
+            try (JsonGenerator json = MeshJson.generator(out)) {
+                writer.write(json, element);
+            }
+        }
+        if (!more) {
+            out.write("]}".getBytes(UTF_8));
+        }
     }
 }

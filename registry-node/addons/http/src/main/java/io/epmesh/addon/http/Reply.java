@@ -5,10 +5,10 @@ import io.epmesh.api.report.Staleness;
 import io.epmesh.core.session.ListParts;
 import io.epmesh.gossip.WriteOutcome;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -56,17 +56,7 @@ record Reply(HttpResponseStatus status, Content content, Map<String, String> hea
     }
 
     static Reply of(HttpResponseStatus status, Body body) {
-        return of(status, bytes(body), "application/json");
-    }
-
-    private static byte[] bytes(Body body) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try {
-            body.write(bytes);
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory", e);
-        }
-        return bytes.toByteArray();
+        return new Reply(status, new Content.Whole(body.toBuffer()), headers("application/json"));
     }
 
     static Reply of(HttpResponseStatus status, byte[] body, String type) {
@@ -113,7 +103,8 @@ record Reply(HttpResponseStatus status, Content content, Map<String, String> hea
     /// Returns a copy whose body begins with the field `warning`. The body must be a JSON object
     /// with at least one field.
     Reply with(Staleness warning) {
-        byte[] first = bytes(out -> MeshJson.warning(out, warning));
+        Body prefix = out -> MeshJson.warning(out, warning);
+        ByteBuf first = prefix.toBuffer();
         return new Reply(
                 status,
                 switch (content) {
@@ -126,12 +117,22 @@ record Reply(HttpResponseStatus status, Content content, Map<String, String> hea
 
     /// Merges the JSON objects `{a}` and `{b}` into `{a,b}`. It works on the bytes, because
     /// `second` may be only the first chunk of a body.
-    private static ByteBuf merged(byte[] first, ByteBuf second) {
+    private static ByteBuf merged(ByteBuf first, ByteBuf second) {
         return Unpooled.wrappedBuffer(
-                Unpooled.wrappedBuffer(first).setByte(first.length - 1, ','), second.skipBytes(1));
+                first.setByte(first.writerIndex() - 1, ','), second.skipBytes(1));
     }
 
     interface Body {
         void write(OutputStream out) throws IOException;
+
+        default ByteBuf toBuffer() {
+            ByteBuf bytes = Unpooled.buffer();
+            try (OutputStream out = new ByteBufOutputStream(bytes)) {
+                write(out);
+            } catch (IOException e) {
+                throw new UncheckedIOException("writing to memory", e);
+            }
+            return bytes;
+        }
     }
 }
