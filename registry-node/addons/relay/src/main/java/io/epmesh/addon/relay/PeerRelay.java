@@ -105,7 +105,7 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
                                 configuration.relay().port()),
                         key,
                         target -> FullName.read(target).flatMap(this::placeHere));
-        started = Optional.of(Relay.start(Optional.of(tunnel), limits, sources, gatekeeper));
+        started = Optional.of(Relay.start(Optional.of(tunnel), key, limits, sources, gatekeeper));
         LOG.log(
                 Level.INFO,
                 "the relay is on: connections through it end when this peer stops, unless both"
@@ -417,7 +417,7 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
             throw new IOException("the peer is stopping");
         }
         if (started.isEmpty()) {
-            started = Optional.of(Relay.startWithoutTunnel(key, limits, sources, gatekeeper));
+            started = Optional.of(Relay.start(Optional.empty(), key, limits, sources, gatekeeper));
             var _ = govern(policy);
         }
         return started.orElseThrow();

@@ -28,7 +28,6 @@ import java.util.function.Supplier;
 /// All state is confined to the event loop `relay`. Any other thread may call the methods; those
 /// that return a stage never block.
 public final class Relay implements AutoCloseable {
-    private static final String THREAD = "relay";
 
     private final RelayLoop loop;
     private final Cables cables;
@@ -37,20 +36,75 @@ public final class Relay implements AutoCloseable {
     private final Optional<TunnelListener> tunnel;
     private final TunnelClient tunnels;
 
-    private Relay(
-            RelayLoop loop,
-            Cables cables,
-            Connector connector,
-            CableListeners listeners,
-            Optional<TunnelListener> tunnel,
-            TunnelClient tunnels,
-            RelayLimits limits) {
-        this.loop = loop;
-        this.cables = cables;
-        this.connector = connector;
-        this.listeners = listeners;
-        this.tunnel = tunnel;
-        this.tunnels = tunnels;
+    /// Starts a relay and opens its tunnel port. All data passes unhindered until [#applyPolicy]
+    /// sets a policy.
+    ///
+    /// @param tunnelSettings how relays reach each other; if empty, this relay has no tunnel port,
+    ///   but can still connect to those of other relays
+    /// @param tls the TLS settings for new connections to other relays; clear text if empty
+    /// @param sources identifies the node that opened a connection, if the first message has no
+    ///   name
+    /// @param keeper decides which clients may connect, and which targets may be reached with TLS
+    /// @throws IOException if the tunnel port cannot be opened, with the address and the reason
+    public static Relay start(
+            Optional<TunnelSettings> tunnelSettings,
+            Supplier<Optional<TunnelSettings.Tls>> tls,
+            RelayLimits limits,
+            SourceFinder sources,
+            Gatekeeper keeper)
+            throws IOException {
+        return new Relay(
+                new IoThread("relay"),
+                tunnelSettings,
+                tls,
+                TunnelVersions.OURS,
+                limits,
+                sources,
+                keeper);
+    }
+
+    /// Starts a relay on the given event loop.
+    ///
+    /// @param thread supplies the clock for all timeouts and delays; closing the relay stops it
+    Relay(
+            IoThread thread,
+            Optional<TunnelSettings> tunnelSettings,
+            Supplier<Optional<TunnelSettings.Tls>> tls,
+            TunnelVersions versions,
+            RelayLimits limits,
+            SourceFinder sources,
+            Gatekeeper keeper)
+            throws IOException {
+        HeldBytes held = new HeldBytes(limits.heldBytes());
+        loop = new RelayLoop(thread, new ReadSizes(held));
+        ServerBootstrap accepting = loop.accepting();
+        Bootstrap connecting = loop.connecting(limits.connect());
+        tunnels = new TunnelClient(connecting, tls, versions, loop.tlsExecutor(), limits);
+        cables = new Cables(limits.cables(), held, keeper);
+        connector = new Connector(connecting, tunnels, keeper, limits);
+        listeners =
+                new CableListeners(accepting, limits, cables, connector, sources, tunnels, keeper);
+        if (tunnelSettings.isEmpty()) {
+            tunnel = Optional.empty();
+        } else {
+            TunnelSettings settings = tunnelSettings.get();
+            TunnelPort port =
+                    new TunnelPort(
+                            settings,
+                            versions,
+                            cables,
+                            connector,
+                            sources,
+                            loop.tlsExecutor(),
+                            limits.deadlines());
+            ServerBootstrap server = accepting.clone().childHandler(port);
+            try {
+                tunnel = Optional.of(new TunnelListener(server, settings.listenOn()));
+            } catch (IOException e) {
+                loop.shutDown(() -> {});
+                throw e;
+            }
+        }
         long sweep = limits.listenerIdle().toNanos() / 4 + 1;
         Future<?> _ =
                 loop.loop()
@@ -61,110 +115,6 @@ public final class Relay implements AutoCloseable {
         Future<?> _ =
                 loop.loop()
                         .scheduleWithFixedDelay(cables::sweep, pause, pause, TimeUnit.NANOSECONDS);
-    }
-
-    /// Starts a relay and opens its tunnel port. All data passes unhindered until [#applyPolicy]
-    /// sets a policy.
-    ///
-    /// @param tunnelSettings how relays reach each other; if empty, this relay has no tunnel port,
-    ///   and connects to other relays in clear text
-    /// @param sources identifies the node that opened a connection, if the first message has no
-    ///   name
-    /// @param keeper decides which clients may connect, and which targets may be reached with TLS
-    /// @throws IOException if the tunnel port cannot be opened, with the address and the reason
-    public static Relay start(
-            Optional<TunnelSettings> tunnelSettings,
-            RelayLimits limits,
-            SourceFinder sources,
-            Gatekeeper keeper)
-            throws IOException {
-        return start(
-                new IoThread(THREAD), tunnelSettings, TunnelVersions.OURS, limits, sources, keeper);
-    }
-
-    /// Starts a relay that has no tunnel port, but can connect to the tunnel ports of other relays.
-    ///
-    /// @param tls the TLS settings for new connections to other relays; clear text if empty
-    /// @throws IOException never in practice, because no port is opened; [#start] declares it
-    public static Relay startWithoutTunnel(
-            Supplier<Optional<TunnelSettings.Tls>> tls,
-            RelayLimits limits,
-            SourceFinder sources,
-            Gatekeeper keeper)
-            throws IOException {
-        return start(
-                new IoThread(THREAD),
-                Optional.empty(),
-                tls,
-                TunnelVersions.OURS,
-                limits,
-                sources,
-                keeper);
-    }
-
-    static Relay start(
-            IoThread thread,
-            Optional<TunnelSettings> tunnelSettings,
-            TunnelVersions versions,
-            RelayLimits limits,
-            SourceFinder sources,
-            Gatekeeper keeper)
-            throws IOException {
-        return start(
-                thread,
-                tunnelSettings,
-                () -> tunnelSettings.flatMap(settings -> settings.tls().get()),
-                versions,
-                limits,
-                sources,
-                keeper);
-    }
-
-    /// Starts a relay on the given event loop.
-    ///
-    /// @param thread supplies the clock for all timeouts and delays; closing the relay stops it
-    static Relay start(
-            IoThread thread,
-            Optional<TunnelSettings> tunnelSettings,
-            Supplier<Optional<TunnelSettings.Tls>> tls,
-            TunnelVersions versions,
-            RelayLimits limits,
-            SourceFinder sources,
-            Gatekeeper keeper)
-            throws IOException {
-        HeldBytes held = new HeldBytes(limits.heldBytes());
-        RelayLoop loop = new RelayLoop(thread, new ReadSizes(held));
-        ServerBootstrap accepting = loop.accepting();
-        Bootstrap connecting = loop.connecting(limits.connect());
-        TunnelClient tunnels =
-                new TunnelClient(connecting, tls, versions, loop.tlsExecutor(), limits);
-        Cables cables = new Cables(limits.cables(), held, keeper);
-        Connector connector = new Connector(connecting, tunnels, keeper, limits);
-        CableListeners listeners =
-                new CableListeners(accepting, limits, cables, connector, sources, tunnels, keeper);
-        try {
-            Optional<TunnelListener> tunnel = Optional.empty();
-            if (tunnelSettings.isPresent()) {
-                TunnelPort port =
-                        new TunnelPort(
-                                tunnelSettings.get(),
-                                versions,
-                                cables,
-                                connector,
-                                sources,
-                                loop.tlsExecutor(),
-                                limits.deadlines());
-                tunnel =
-                        Optional.of(
-                                new TunnelListener(
-                                        accepting.clone().childHandler(port),
-                                        tunnelSettings.get().listenOn()));
-            }
-            return new Relay(loop, cables, connector, listeners, tunnel, tunnels, limits);
-        } catch (IOException e) {
-            loop.shutDown(() -> {});
-            throw e;
-        }
     }
 
     /// Where other relays reach this one; empty if there is no tunnel port.

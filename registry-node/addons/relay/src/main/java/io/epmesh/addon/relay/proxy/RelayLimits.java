@@ -32,26 +32,6 @@ public record RelayLimits(
     /// the 7 s after which an Erlang node gives up.
     public static final RelayLimits DEFAULTS = of(Deadlines.DEFAULT);
 
-    /// Creates limits for a relay whose links are all fast.
-    public RelayLimits(
-            int cables,
-            long heldBytes,
-            int listeners,
-            Duration listenerIdle,
-            Duration firstMessage,
-            Duration connect,
-            Deadlines deadlines) {
-        this(
-                cables,
-                heldBytes,
-                listeners,
-                listenerIdle,
-                firstMessage,
-                connect,
-                deadlines,
-                _ -> RoundTrip.FAST);
-    }
-
     /// {@return a copy whose timeouts for calls to other relays follow these round trips}
     public RelayLimits following(Function<InetAddress, RoundTrip> measured) {
         return new RelayLimits(
@@ -74,6 +54,7 @@ public record RelayLimits(
                 deadlines.of(Duration.ofSeconds(30)),
                 deadlines.of(Duration.ofSeconds(15)),
                 deadlines.of(Duration.ofSeconds(5)),
-                deadlines);
+                deadlines,
+                _ -> RoundTrip.FAST);
     }
 }

@@ -13,6 +13,7 @@ import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.base.ManualIoThread;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.lookup.Target;
 import io.netty.channel.Channel;
@@ -41,7 +42,14 @@ class HandoverTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final RelayLimits ONE_CABLE =
             new RelayLimits(
-                    1, RelayLimits.DEFAULTS.heldBytes(), 1, LONG, LONG, LONG, Deadlines.DEFAULT);
+                    1,
+                    RelayLimits.DEFAULTS.heldBytes(),
+                    1,
+                    LONG,
+                    LONG,
+                    LONG,
+                    Deadlines.DEFAULT,
+                    _ -> RoundTrip.FAST);
 
     /// Far more than the buffers of four sockets hold.
     private static final long FLOOD_BYTES = 256 << 20;

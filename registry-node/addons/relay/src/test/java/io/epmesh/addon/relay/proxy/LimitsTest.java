@@ -10,6 +10,7 @@ import io.epmesh.addon.relay.api.Gatekeeper;
 import io.epmesh.addon.relay.api.Policy;
 import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.addon.relay.rules.Effect;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.threads.Deadlines;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,7 +30,15 @@ class LimitsTest {
         Duration minute = Duration.ofMinutes(1);
         return new Relays(
                 Optional.empty(),
-                new RelayLimits(1, heldBytes, 1, minute, minute, minute, Deadlines.DEFAULT),
+                new RelayLimits(
+                        1,
+                        heldBytes,
+                        1,
+                        minute,
+                        minute,
+                        minute,
+                        Deadlines.DEFAULT,
+                        _ -> RoundTrip.FAST),
                 keeper);
     }
 

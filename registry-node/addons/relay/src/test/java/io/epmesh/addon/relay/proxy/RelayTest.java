@@ -19,6 +19,7 @@ import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.PortRange;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.lookup.Target;
 import java.io.IOException;
@@ -51,7 +52,8 @@ class RelayTest {
                     Duration.ofSeconds(30),
                     Duration.ofSeconds(15),
                     Duration.ofSeconds(5),
-                    Deadlines.DEFAULT);
+                    Deadlines.DEFAULT,
+                    _ -> RoundTrip.FAST);
 
     private static final int BLOCK_BYTES = 64 << 10;
 

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /// Two relays, and a node that the first reaches directly or through the tunnel of the second.
 /// Owned by the test's thread.
@@ -51,18 +52,30 @@ final class Relays implements AutoCloseable {
             RelayLimits limits,
             Gatekeeper keeper)
             throws IOException {
-        return Relay.start(loop, tunnel, TunnelVersions.OURS, limits, SourceFinder.NONE, keeper);
+        return new Relay(
+                loop,
+                tunnel,
+                tlsOf(tunnel),
+                TunnelVersions.OURS,
+                limits,
+                SourceFinder.NONE,
+                keeper);
     }
 
     /// Starts a relay with the default limits and a stopped clock, so that no timeout expires.
     static Relay start(Optional<TunnelSettings> tunnel, SourceFinder sources) throws IOException {
-        return Relay.start(
+        return new Relay(
                 new ManualIoThread(),
                 tunnel,
+                tlsOf(tunnel),
                 TunnelVersions.OURS,
                 RelayLimits.DEFAULTS,
                 sources,
                 Nodes.ANY_TLS);
+    }
+
+    private static Supplier<Optional<TunnelSettings.Tls>> tlsOf(Optional<TunnelSettings> tunnel) {
+        return () -> tunnel.flatMap(settings -> settings.tls().get());
     }
 
     static Relay startWithoutTunnel(
@@ -71,7 +84,7 @@ final class Relays implements AutoCloseable {
             RelayLimits limits,
             Gatekeeper keeper)
             throws IOException {
-        return Relay.start(
+        return new Relay(
                 loop,
                 Optional.empty(),
                 () -> key,

@@ -457,9 +457,11 @@ class TunnelTest {
     }
 
     private Relay relay(TunnelVersions versions) throws IOException {
-        return Relay.start(
+        TunnelSettings settings = settings(key);
+        return new Relay(
                 new ManualIoThread(),
-                Optional.of(settings(key)),
+                Optional.of(settings),
+                settings.tls(),
                 versions,
                 RelayLimits.DEFAULTS,
                 SourceFinder.NONE,
@@ -467,9 +469,10 @@ class TunnelTest {
     }
 
     private Relay plain(TunnelVersions versions) throws IOException {
-        return Relay.start(
+        return new Relay(
                 new ManualIoThread(),
                 Optional.of(plainSettings()),
+                Optional::empty,
                 versions,
                 RelayLimits.DEFAULTS,
                 SourceFinder.NONE,
