@@ -8,8 +8,8 @@ import io.epmesh.addon.relay.api.Policy;
 import io.epmesh.core.lookup.TargetLocator;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.table.NameTable;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,15 +37,12 @@ record RelayCables(PeerRelay relay, Supplier<NameTable> table) implements CableC
 
     @Override
     public CompletionStage<MeshCables> meshCables() {
-        List<PeerId> queried = new ArrayList<>();
-        List<CompletableFuture<Optional<CableListing>>> answers = new ArrayList<>();
-        for (Map.Entry<PeerId, InetSocketAddress> other :
-                TargetLocator.tunnels(table.get()).entrySet()) {
-            queried.add(other.getKey());
-            answers.add(relay.cablesOf(other.getValue()).toCompletableFuture());
-        }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenCombine(cables(), (_, own) -> merge(own, queried, answers));
+        Map<PeerId, CompletableFuture<Optional<CableListing>>> answers = new LinkedHashMap<>();
+        TargetLocator.tunnels(table.get())
+                .forEach((peer, tunnel) ->
+                        answers.put(peer, relay.cablesOf(tunnel).toCompletableFuture()));
+        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+                .thenCombine(cables(), (_, own) -> merge(own, answers));
     }
 
     @Override
@@ -53,21 +50,16 @@ record RelayCables(PeerRelay relay, Supplier<NameTable> table) implements CableC
         return relay.resets(limit);
     }
 
-    /// @param answers complete, in the order of `queried`
+    /// @param answers all complete
     private MeshCables merge(
-            List<CableEntry> own,
-            List<PeerId> queried,
-            List<CompletableFuture<Optional<CableListing>>> answers) {
+            List<CableEntry> own, Map<PeerId, CompletableFuture<Optional<CableListing>>> answers) {
         List<CableEntry> cables = new ArrayList<>(own);
         List<String> silent = new ArrayList<>();
-        for (int i = 0; i < queried.size(); i++) {
-            PeerId peer = queried.get(i);
-            answers.get(i)
-                    .join()
-                    .ifPresentOrElse(
-                            listing -> cables.addAll(entries(peer, listing.cables())),
-                            () -> silent.add(label(table.get(), peer)));
-        }
+        answers.forEach((peer, answer) ->
+                answer.join()
+                        .ifPresentOrElse(
+                                listing -> cables.addAll(entries(peer, listing.cables())),
+                                () -> silent.add(label(table.get(), peer))));
         return new MeshCables(cables, silent);
     }
 

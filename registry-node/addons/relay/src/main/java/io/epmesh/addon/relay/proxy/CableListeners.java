@@ -137,10 +137,6 @@ final class CableListeners {
         return bootstrap.config().group().next().ticker().nanoTime();
     }
 
-    int size() {
-        return listeners.size();
-    }
-
     void close() {
         listeners.values().forEach(Listener::close);
         listeners.clear();
@@ -182,7 +178,7 @@ final class CableListeners {
                 return;
             }
             if (spec.source().isPresent()) {
-                add(channel, spec.source().get());
+                addRead(channel, spec.source().get(), Unpooled.EMPTY_BUFFER);
                 return;
             }
             channel.pipeline()
@@ -218,10 +214,6 @@ final class CableListeners {
                                 }
                             },
                             channel.eventLoop());
-        }
-
-        private void add(Channel channel, String source) {
-            addRead(channel, source, Unpooled.EMPTY_BUFFER);
         }
 
         private void addRead(Channel channel, String source, ByteBuf bytes) {

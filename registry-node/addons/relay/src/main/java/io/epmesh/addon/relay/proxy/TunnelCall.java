@@ -63,18 +63,13 @@ final class TunnelCall extends ByteToMessageDecoder {
             context.pipeline().remove(this);
         } else if (in.readableBytes() >= VERSIONS_BYTES) {
             int at = in.readerIndex();
-            end(
-                    context,
-                    in,
-                    new TunnelVersions(in.getUnsignedByte(at + 1), in.getUnsignedByte(at + 2)));
+            TunnelVersions theirs =
+                    new TunnelVersions(in.getUnsignedByte(at + 1), in.getUnsignedByte(at + 2));
+            over = true;
+            in.skipBytes(in.readableBytes());
+            var _ = context.close();
+            caller.versionMismatch(theirs);
         }
-    }
-
-    private void end(ChannelHandlerContext context, ByteBuf in, TunnelVersions theirs) {
-        over = true;
-        in.skipBytes(in.readableBytes());
-        var _ = context.close();
-        caller.versionMismatch(theirs);
     }
 
     @Override
