@@ -18,17 +18,10 @@ import java.util.Optional;
 /// mappings. If an epmd on that host knows the mapped nodes, the name resolves to the host's
 /// address. Otherwise it resolves to a loopback alias, so that connections go through this peer's
 /// relay. Thread-safe.
-public final class MappedHosts {
+///
+/// @param epmdPort the EPMD port, which is the same on all hosts
+public record MappedHosts(HostAliases aliases, int epmdPort) {
     private static final Duration EPMD_TIMEOUT = Duration.ofMillis(500);
-
-    private final HostAliases aliases;
-    private final int epmdPort;
-
-    /// @param epmdPort the EPMD port, which is the same on all hosts
-    public MappedHosts(HostAliases aliases, int epmdPort) {
-        this.aliases = aliases;
-        this.epmdPort = epmdPort;
-    }
 
     /// Returns the address that the host's name resolves to.
     ///
@@ -60,13 +53,10 @@ public final class MappedHosts {
         List<NodeEntry> nodes = host.nodes();
         Optional<InetAddress> address = Addresses.parseRemote(nodes.getFirst().address());
         return address.isPresent()
-                && names(new InetSocketAddress(address.get(), epmdPort))
+                && new EpmdClient(new InetSocketAddress(address.get(), epmdPort), EPMD_TIMEOUT)
+                                .names()
                         instanceof EpmdResult.Listed(int _, List<NamedPort> listed)
                 && nodes.stream().allMatch(node -> isListed(node, listed));
-    }
-
-    private static EpmdResult.OfNames names(InetSocketAddress epmd) {
-        return new EpmdClient(epmd, EPMD_TIMEOUT).names();
     }
 
     private static boolean isListed(NodeEntry node, List<NamedPort> listed) {
