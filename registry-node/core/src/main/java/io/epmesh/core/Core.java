@@ -242,15 +242,20 @@ public final class Core implements ReplicatedMesh.ThisPeer {
         registry.adoption().unwritten().ifPresent(unwritten::add);
         unwritten.addAll(registry.network().unwritten());
         List<JoinProblem> problems = registry.network().report().problems();
-        Readiness own =
-                new Readiness(
-                        hasJoined, problems, files.hostsPending(), files.hostsOmitted(), unwritten);
         // Read in this order, because a check restarts the propagation before it notes the name.
         boolean isNew =
                 defaultNames.filter(DefaultHostNames::isOutdated).isPresent()
                         || !propagation.isOver();
-        return (hasJoined && isNew ? own.onNewHost() : own)
-                .with(sessions.problems(), registry.replication().writerIds());
+        return new Readiness(
+                hasJoined,
+                problems,
+                files.hostsPending(),
+                files.hostsOmitted(),
+                unwritten,
+                List.of(),
+                hasJoined && isNew,
+                sessions.problems(),
+                registry.replication().writerIds());
     }
 
     @Override

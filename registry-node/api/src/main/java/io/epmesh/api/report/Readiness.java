@@ -36,30 +36,20 @@ public record Readiness(
         configurationProblems = List.copyOf(configurationProblems);
     }
 
-    /// Creates a readiness with no refused nodes and no configuration problems, for a host that is
-    /// not new.
+    /// Creates a readiness with no unwritten files, refused nodes or configuration problems, for a
+    /// host that is not new.
     public Readiness(
-            boolean joined,
-            List<JoinProblem> problems,
-            boolean hostsPending,
-            int hostsOmitted,
-            List<UnwrittenFile> unwritten) {
+            boolean joined, List<JoinProblem> problems, boolean hostsPending, int hostsOmitted) {
         this(
                 joined,
                 problems,
                 hostsPending,
                 hostsOmitted,
-                unwritten,
+                List.of(),
                 List.of(),
                 false,
                 List.of(),
                 0);
-    }
-
-    /// Like the constructor with five arguments, with no unwritten files.
-    public Readiness(
-            boolean joined, List<JoinProblem> problems, boolean hostsPending, int hostsOmitted) {
-        this(joined, problems, hostsPending, hostsOmitted, List.of());
     }
 
     /// {@return this readiness with these refused nodes}
