@@ -9,11 +9,7 @@ public final class EventJson {
     private EventJson() {}
 
     public static void write(OutputStream out, Event event) {
-        try (JsonGenerator json = MeshJson.generator(out)) {
-            json.writeStartObject();
-            fields(json, event);
-            json.writeEndObject();
-        }
+        MeshJson.object(out, json -> fields(json, event));
     }
 
     /// Writes the fields of an event into an object that is already open.

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamWriteFeature;
@@ -30,9 +31,7 @@ public final class MeshJson {
 
     /// Writes `{"names":[…]}`.
     public static void names(OutputStream out, List<NodeEntry> names) {
-        try (JsonGenerator json = generator(out)) {
-            list(json, "names", names, MeshJson::node);
-        }
+        list(out, "names", names, MeshJson::node);
     }
 
     public static void node(OutputStream out, NodeEntry node) {
@@ -49,88 +48,66 @@ public final class MeshJson {
 
     /// Writes `{"peers":[…]}`.
     public static void peers(OutputStream out, List<PeerEntry> peers) {
-        try (JsonGenerator json = generator(out)) {
-            list(json, "peers", peers, MeshJson::peer);
-        }
+        list(out, "peers", peers, MeshJson::peer);
     }
 
     /// Writes `{"mappings":[…]}`.
     public static void mappings(OutputStream out, List<MappingEntry> mappings) {
-        try (JsonGenerator json = generator(out)) {
-            list(json, "mappings", mappings, MeshJson::mapping);
-        }
+        list(out, "mappings", mappings, MeshJson::mapping);
     }
 
     /// Writes `{"settings":[{"key","value","origin"}]}`.
     public static void settings(OutputStream out, List<Setting> settings) {
-        try (JsonGenerator json = generator(out)) {
-            list(json, "settings", settings, MeshJson::setting);
-        }
+        list(out, "settings", settings, MeshJson::setting);
     }
 
     /// Writes an update from a watch of names: `{"kind","more","nodes":[…],"gone":[…]}`.
     public static void update(OutputStream out, NameUpdate update) {
-        try (JsonGenerator json = generator(out)) {
-            json.writeStartObject();
-            json.writeStringProperty("kind", lower(update.kind()));
-            json.writeBooleanProperty("more", update.more());
-            array(json, "nodes", update.nodes(), MeshJson::node);
-            array(json, "gone", update.gone(), (j, name) -> j.writeString(name.toString()));
-            json.writeEndObject();
-        }
+        object(
+                out,
+                json -> {
+                    json.writeStringProperty("kind", lower(update.kind()));
+                    json.writeBooleanProperty("more", update.more());
+                    array(json, "nodes", update.nodes(), MeshJson::node);
+                    array(json, "gone", update.gone(), (j, name) -> j.writeString(name.toString()));
+                });
     }
 
     /// Writes an object of strings, such as a version or the outcome of a write.
     public static void texts(OutputStream out, Map<String, String> fields) {
-        try (JsonGenerator json = generator(out)) {
-            json.writeStartObject();
-            for (Map.Entry<String, String> field : fields.entrySet()) {
-                json.writeStringProperty(field.getKey(), field.getValue());
-            }
-            json.writeEndObject();
-        }
+        object(out, json -> fields.forEach(json::writeStringProperty));
     }
 
     /// Writes the result of a removal that has succeeded.
     public static void removal(OutputStream out, WriteOutcome.Done done) {
-        try (JsonGenerator json = generator(out)) {
-            json.writeStartObject();
-            json.writeStringProperty("result", "done");
-            json.writeBooleanProperty("removed", done.changed());
-            json.writeEndObject();
-        }
+        object(
+                out,
+                json -> {
+                    json.writeStringProperty("result", "done");
+                    json.writeBooleanProperty("removed", done.changed());
+                });
     }
 
     /// Writes `{"warning":{"caughtUp","unreached":[…],"text"}}`.
     public static void warning(OutputStream out, Staleness warning) {
-        try (JsonGenerator json = generator(out)) {
-            json.writeStartObject();
-            json.writeObjectPropertyStart("warning");
-            json.writeBooleanProperty("caughtUp", warning.caughtUp());
-            array(json, "unreached", warning.unreached(), JsonGenerator::writeString);
-            json.writeStringProperty("text", warning.sentence());
-            json.writeEndObject();
-            json.writeEndObject();
-        }
+        object(
+                out,
+                json -> {
+                    json.writeObjectPropertyStart("warning");
+                    json.writeBooleanProperty("caughtUp", warning.caughtUp());
+                    array(json, "unreached", warning.unreached(), JsonGenerator::writeString);
+                    json.writeStringProperty("text", warning.sentence());
+                    json.writeEndObject();
+                });
     }
 
     /// Writes an object of numbers, such as the outcome of an import.
     public static void counts(OutputStream out, Map<String, Integer> counts) {
-        try (JsonGenerator json = generator(out)) {
-            json.writeStartObject();
-            for (Map.Entry<String, Integer> count : counts.entrySet()) {
-                json.writeNumberProperty(count.getKey(), count.getValue());
-            }
-            json.writeEndObject();
-        }
+        object(out, json -> counts.forEach(json::writeNumberProperty));
     }
 
     public static void flag(OutputStream out, String name, boolean value) {
-        try (JsonGenerator json = generator(out)) {
-            json.writeStartObject();
-            json.writeBooleanProperty(name, value);
-            json.writeEndObject();
-        }
+        object(out, json -> json.writeBooleanProperty(name, value));
     }
 
     public static void node(JsonGenerator json, NodeEntry node) {
@@ -233,10 +210,17 @@ public final class MeshJson {
     }
 
     private static <T> void list(
-            JsonGenerator json, String field, List<T> elements, ElementWriter<T> writer) {
-        json.writeStartObject();
-        array(json, field, elements, writer);
-        json.writeEndObject();
+            OutputStream out, String field, List<T> elements, ElementWriter<T> writer) {
+        object(out, json -> array(json, field, elements, writer));
+    }
+
+    /// Writes one object, whose properties are written by `fields`.
+    static void object(OutputStream out, Consumer<JsonGenerator> fields) {
+        try (JsonGenerator json = generator(out)) {
+            json.writeStartObject();
+            fields.accept(json);
+            json.writeEndObject();
+        }
     }
 
     public static JsonGenerator generator(OutputStream out) {
