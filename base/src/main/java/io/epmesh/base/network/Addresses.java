@@ -82,6 +82,11 @@ public final class Addresses {
                         "(?<![\\w:@])[0-9a-f]{1,4}(:[0-9a-f]{1,4}){7}(?![\\w@]|:\\p{XDigit})");
     }
 
+    /// Formats an address in its long form and without its scope, which only this host understands.
+    public static String unscoped(InetAddress address) {
+        return address.getHostAddress().replaceFirst("%.*", "");
+    }
+
     /// Formats an address in its shortest form.
     public static String text(InetAddress address) {
         return compress(address.getHostAddress());

@@ -134,7 +134,7 @@ public final class OwnAddresses {
     /// Removes the zone suffix, such as `%eth0`, that Java adds to each IPv6 address it lists. The
     /// zone means nothing to other hosts.
     private static InetAddress withoutZone(InetAddress address) {
-        return InetAddress.ofLiteral(address.getHostAddress().replaceFirst("%.*", ""));
+        return InetAddress.ofLiteral(Addresses.unscoped(address));
     }
 
     /// The addresses of an interface, except loopback and link-local addresses. If there are very

@@ -1,5 +1,6 @@
 package io.epmesh.api.config;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.PortRange;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.gossip.discovery.JoinTarget;
@@ -183,17 +184,17 @@ public record Configuration(
                                     Stream.concat(hostAddresses.stream(), Stream.of(address))
                                             .filter(it -> !it.isLoopbackAddress())
                                             .distinct()
-                                            .map(Configuration::text))
+                                            .map(Addresses::unscoped))
                             .toList();
             newHost = new Host(names, newHost.advertise());
             newValues.put(ConfigurationKey.HOST_NAME.key(), String.join(",", names));
         }
         if (isDefault(ConfigurationKey.ADVERTISE)) {
             newHost = new Host(newHost.names(), List.of(address));
-            newValues.put(ConfigurationKey.ADVERTISE.key(), text(address));
+            newValues.put(ConfigurationKey.ADVERTISE.key(), Addresses.unscoped(address));
         }
         if (isDefault(ConfigurationKey.GOSSIP_ADDRESS)) {
-            newValues.put(ConfigurationKey.GOSSIP_ADDRESS.key(), text(address));
+            newValues.put(ConfigurationKey.GOSSIP_ADDRESS.key(), Addresses.unscoped(address));
         }
         return with(newHost, gossip.withAddress(address), newValues);
     }
@@ -284,10 +285,5 @@ public record Configuration(
 
     private static boolean isLiteral(String name) {
         return Syntax.ADDRESS.read(name).isPresent();
-    }
-
-    /// Formats an address without the zone that Java appends to link-local ones.
-    static String text(InetAddress address) {
-        return address.getHostAddress().replaceFirst("%.*", "");
     }
 }

@@ -12,7 +12,7 @@ import io.epmesh.gossip.transport.KeySource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ final class ConfigurationReader {
     private final Sources sources;
     private final HostFacts facts;
     private final InetAddress loopback = OwnAddresses.loopback();
-    private final List<Setting> settings = new ArrayList<>();
+    private final Map<ConfigurationKey, Setting> settings = new EnumMap<>(ConfigurationKey.class);
 
     ConfigurationReader(Sources sources, HostFacts facts) {
         this.sources = sources;
@@ -58,7 +58,7 @@ final class ConfigurationReader {
         List<AddressSelector> advertise =
                 value(
                         ConfigurationKey.ADVERTISE,
-                        Configuration.text(gossip.address()),
+                        Addresses.unscoped(gossip.address()),
                         Syntax.ADVERTISED);
         return new Configuration(
                 epmd,
@@ -81,7 +81,7 @@ final class ConfigurationReader {
                 value(ConfigurationKey.LOG_LEVEL, Syntax.LEVEL),
                 file(ConfigurationKey.LOG_FILE),
                 value(ConfigurationKey.LOG_FORMAT, Syntax.LOG_FORMAT),
-                settingsInKeyOrder());
+                List.copyOf(settings.values()));
     }
 
     private boolean nodeTls(Configuration.Gossip gossip) throws ConfigurationException {
@@ -91,7 +91,7 @@ final class ConfigurationReader {
                     ConfigurationKey.NODE_TLS,
                     ("node-tls: the nodes' certificates are derived from the mesh's key (expected:"
                                     + " a key-file, made with 'epmesh keys new FILE'; from %s)")
-                            .formatted(sources.setting(ConfigurationKey.NODE_TLS, "").origin()));
+                            .formatted(origin(ConfigurationKey.NODE_TLS)));
         }
         return on;
     }
@@ -124,34 +124,23 @@ final class ConfigurationReader {
         AddressSelector selector =
                 value(
                         ConfigurationKey.GOSSIP_ADDRESS,
-                        Configuration.text(byDefault),
+                        Addresses.unscoped(byDefault),
                         Syntax.SELECTOR);
         InetAddress address = selector.select(AddressPreference.NONE).orElse(loopback);
         boolean staysOnLoopback =
                 selector instanceof AddressSelector.Fixed && address.isLoopbackAddress();
         boolean follows = !loopbackOnly && !sources.has(ConfigurationKey.GOSSIP_ADDRESS);
         if (!mayUseNetwork && (follows || !staysOnLoopback)) {
+            ConfigurationKey cause =
+                    follows ? ConfigurationKey.JOIN : ConfigurationKey.GOSSIP_ADDRESS;
+            String subject =
+                    follows ? "join" : "gossip-address: " + sources.setting(cause, "").value();
             throw new ConfigurationException(
                     ConfigurationKey.INSECURE_GOSSIP,
-                    "%s: gossip beyond loopback is neither encrypted nor authenticated without a"
-                                    .formatted(
-                                            follows
-                                                    ? "join"
-                                                    : "gossip-address: "
-                                                            + sources.setting(
-                                                                            ConfigurationKey
-                                                                                    .GOSSIP_ADDRESS,
-                                                                            "")
-                                                                    .value())
-                            + " key-file (expected: a key-file, made with 'epmesh keys new FILE',"
-                            + " or insecure-gossip = true to allow this; from "
-                            + sources.setting(
-                                            follows
-                                                    ? ConfigurationKey.JOIN
-                                                    : ConfigurationKey.GOSSIP_ADDRESS,
-                                            "")
-                                    .origin()
-                            + ")");
+                    ("%s: gossip beyond loopback is neither encrypted nor authenticated without a"
+                                    + " key-file (expected: a key-file, made with 'epmesh keys new"
+                                    + " FILE', or insecure-gossip = true to allow this; from %s)")
+                            .formatted(subject, origin(cause)));
         }
         String mesh = value(ConfigurationKey.MESH_NAME, Syntax.MESH_NAME);
         Optional<InetSocketAddress> advertised =
@@ -171,7 +160,7 @@ final class ConfigurationReader {
         Optional<Path> plugins = file(ConfigurationKey.GOSSIP_PLUGINS);
         ConfigurationKey key = ConfigurationKey.GOSSIP_STACK;
         String name = sources.value(key, Syntax.DEFAULT, Syntax.STACK);
-        settings.add(new Setting(key.key(), name, sources.setting(key, name).origin()));
+        record(key, name);
         if (name.equals(Syntax.DEFAULT)) {
             return Optional.empty();
         }
@@ -205,7 +194,7 @@ final class ConfigurationReader {
                         Syntax.LISTEN_PORT);
         Map<String, List<InetAddress>> addresses = new HashMap<>();
         for (String name : names) {
-            String origin = sources.setting(ConfigurationKey.MESH_HOST, "").origin();
+            String origin = origin(ConfigurationKey.MESH_HOST);
             if (hostNames.contains(name)) {
                 throw new ConfigurationException(
                         ConfigurationKey.MESH_HOST,
@@ -253,14 +242,14 @@ final class ConfigurationReader {
                                     names.size(),
                                     bytes,
                                     MAX_HOST_NAME_BYTES,
-                                    sources.setting(ConfigurationKey.HOST_NAME, "").origin()));
+                                    origin(ConfigurationKey.HOST_NAME)));
         }
         return names;
     }
 
     private String defaultHostNames() {
         return Stream.concat(
-                        facts.names().stream(), facts.addresses().stream().map(Configuration::text))
+                        facts.names().stream(), facts.addresses().stream().map(Addresses::unscoped))
                 .collect(Collectors.joining(","));
     }
 
@@ -271,20 +260,19 @@ final class ConfigurationReader {
 
     private <T> T value(ConfigurationKey key, String byDefault, Syntax<T> syntax)
             throws ConfigurationException {
-        settings.add(sources.setting(key, byDefault));
+        settings.put(key, sources.setting(key, byDefault));
         return sources.value(key, byDefault, syntax);
     }
 
     private Path directory(ConfigurationKey key, Path byDefault) throws ConfigurationException {
         Path directory = sources.value(key, byDefault.toString(), Syntax.DIRECTORY);
-        recordPath(key, directory);
+        record(key, directory.toString());
         return directory;
     }
 
     private Optional<Path> file(ConfigurationKey key) throws ConfigurationException {
         Optional<Path> file = sources.value(key, Syntax.NONE, Syntax.FILE).stream().findFirst();
-        file.ifPresentOrElse(
-                it -> recordPath(key, it), () -> settings.add(sources.setting(key, Syntax.NONE)));
+        record(key, file.map(Path::toString).orElse(Syntax.NONE));
         return file;
     }
 
@@ -293,24 +281,17 @@ final class ConfigurationReader {
         String shown =
                 key.map(it -> it.file().map(Path::toString).orElse(Secrets.NOT_SHOWN))
                         .orElse(Syntax.NONE);
-        Setting given = sources.setting(ConfigurationKey.KEY_FILE, shown);
-        settings.add(new Setting(given.key(), shown, given.origin()));
+        record(ConfigurationKey.KEY_FILE, shown);
         return key;
     }
 
-    /// Records the absolute path, because `config show` may run in another directory.
-    private void recordPath(ConfigurationKey key, Path path) {
-        String text = path.toString();
-        settings.add(new Setting(key.key(), text, sources.setting(key, text).origin()));
+    /// Records the value that `config show` prints for a key. A path must be absolute, because that
+    /// command may run in another directory.
+    private void record(ConfigurationKey key, String shown) {
+        settings.put(key, new Setting(key.key(), shown, origin(key)));
     }
 
-    private List<Setting> settingsInKeyOrder() {
-        return Stream.of(ConfigurationKey.values())
-                .map(key ->
-                        settings.stream()
-                                .filter(s -> s.key().equals(key.key()))
-                                .findAny()
-                                .orElseThrow())
-                .toList();
+    private String origin(ConfigurationKey key) {
+        return sources.setting(key, "").origin();
     }
 }

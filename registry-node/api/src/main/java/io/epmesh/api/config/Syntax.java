@@ -103,12 +103,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                     text -> text.equals(NONE) ? Optional.of(Duration.ZERO) : time(text));
 
     public static final Syntax<Path> DIRECTORY =
-            new Syntax<>(
-                    "a directory",
-                    text ->
-                            Optional.of(text)
-                                    .filter(t -> !t.isEmpty())
-                                    .map(t -> Path.of(t).toAbsolutePath().normalize()));
+            new Syntax<>("a directory", text -> absolutePath(text).map(Path::normalize));
 
     /// The name of a JGroups stack, or an absolute path.
     static final Syntax<String> STACK =
@@ -117,13 +112,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     /// An absolute path, or an empty list for `none`.
     public static final Syntax<List<Path>> FILE =
             new Syntax<>(
-                    "a file, or none",
-                    emptyOr(
-                            NONE,
-                            text ->
-                                    Optional.of(text)
-                                            .filter(t -> !t.isEmpty())
-                                            .map(t -> List.of(Path.of(t).toAbsolutePath()))));
+                    "a file, or none", emptyOr(NONE, text -> absolutePath(text).map(List::of)));
 
     /// A loopback address with a port, or an empty list for `off`.
     public static final Syntax<List<InetSocketAddress>> LOOPBACK_PORT =
@@ -176,6 +165,10 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     private static <E> Function<String, Optional<List<E>>> emptyOr(
             String keyword, Function<String, Optional<List<E>>> reader) {
         return text -> text.equals(keyword) ? Optional.of(List.of()) : reader.apply(text);
+    }
+
+    private static Optional<Path> absolutePath(String text) {
+        return text.isEmpty() ? Optional.empty() : Optional.of(Path.of(text).toAbsolutePath());
     }
 
     private static Optional<Boolean> bool(String text) {

@@ -70,7 +70,7 @@ final class OtherNetworks {
     }
 
     private static List<String> literals(Stream<InetAddress> addresses) {
-        return addresses.map(it -> it.getHostAddress().replaceFirst("%.*", "")).distinct().toList();
+        return addresses.map(Addresses::unscoped).distinct().toList();
     }
 
     private List<String> read() {

@@ -245,7 +245,7 @@ public final class PeerNetwork {
         return configuration.isDefault(ConfigurationKey.HOST_NAME)
                 ? List.of()
                 : OwnAddresses.nonLoopback().stream()
-                        .map(it -> Addresses.compress(it.getHostAddress().replaceFirst("%.*", "")))
+                        .map(it -> Addresses.compress(Addresses.unscoped(it)))
                         .toList();
     }
 
