@@ -237,8 +237,7 @@ final class EntryCodec {
     }
 
     static ConfigurationProblem configurationProblem(FieldReader in) {
-        return entry(
-                in,
+        return in.record(
                 "configurationProblem",
                 f ->
                         new ConfigurationProblem(
@@ -253,8 +252,7 @@ final class EntryCodec {
     }
 
     private static RefusedNode refused(FieldReader in) {
-        return entry(
-                in,
+        return in.record(
                 "refused",
                 f -> new RefusedNode(f.string("node"), f.string("address"), f.bool("taken")));
     }
@@ -268,8 +266,7 @@ final class EntryCodec {
     }
 
     private static UnwrittenFile unwritten(FieldReader in) {
-        return entry(
-                in,
+        return in.record(
                 "unwritten",
                 f ->
                         new UnwrittenFile(
@@ -318,8 +315,7 @@ final class EntryCodec {
     }
 
     static Setting setting(FieldReader in) {
-        return entry(
-                in,
+        return in.record(
                 "setting",
                 f -> new Setting(f.string("key"), f.string("value"), f.string("origin")));
     }
@@ -345,8 +341,7 @@ final class EntryCodec {
     }
 
     private static Status.Group group(FieldReader in) {
-        return entry(
-                in,
+        return in.record(
                 "group",
                 f -> new Status.Group(f.string("digest"), f.list("peers", EntryCodec::ref)));
     }
@@ -360,8 +355,7 @@ final class EntryCodec {
     }
 
     private static Status.PeerRef ref(FieldReader in) {
-        return entry(
-                in,
+        return in.record(
                 "ref",
                 f ->
                         new Status.PeerRef(
