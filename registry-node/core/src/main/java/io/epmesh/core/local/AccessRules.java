@@ -23,9 +23,7 @@ public final class AccessRules implements Access {
     private static final long LOG_INTERVAL_NANOS = 1_000_000_000;
     private static final int MAX_LOGGED_SOURCES = 1_024;
 
-    private final Allowed lookups;
-    private final Allowed meshReaders;
-    private final Allowed registrations;
+    private final Configuration.Epmd epmd;
     private final Predicate<InetAddress> isPeer;
     private final Predicate<InetAddress> isMapped;
     private final LongSupplier nanoTime;
@@ -40,9 +38,7 @@ public final class AccessRules implements Access {
             Predicate<InetAddress> isPeer,
             Predicate<InetAddress> isMapped,
             LongSupplier nanoTime) {
-        this.lookups = epmd.lookups();
-        this.meshReaders = epmd.meshReaders();
-        this.registrations = epmd.registrations();
+        this.epmd = epmd;
         this.isPeer = isPeer;
         this.isMapped = isMapped;
         this.nanoTime = nanoTime;
@@ -52,7 +48,7 @@ public final class AccessRules implements Access {
     @Override
     public boolean allows(AccessOperation operation, InetAddress remote) {
         return switch (operation) {
-            case ASK -> isListed(lookups, remote);
+            case ASK -> isListed(epmd.lookups(), remote);
             case REGISTER -> mayRegister(remote);
         };
     }
@@ -60,14 +56,14 @@ public final class AccessRules implements Access {
     /// Whether `register-allow` admits the address. IPv6 link-local addresses are refused, because
     /// the address is published in the node's entry and would be valid on one link only.
     public boolean mayRegister(InetAddress remote) {
-        return registrations.contains(remote)
+        return epmd.registrations().contains(remote)
                 && !(remote instanceof Inet6Address && remote.isLinkLocalAddress());
     }
 
     /// Whether a remote client may read the whole mesh, instead of only this host's nodes. Hosts
     /// that may register are included, because their nodes must look up all other nodes here.
     public boolean mayReadMesh(InetAddress remote) {
-        return isListed(meshReaders, remote);
+        return isListed(epmd.meshReaders(), remote);
     }
 
     /// Whether a remote client may open a mesh session, which both `mesh-read-allow` and
@@ -77,7 +73,7 @@ public final class AccessRules implements Access {
             log(new Refusal("a mesh session", ConfigurationKey.MESH_READ_ALLOW, remote));
             return false;
         }
-        if (!isListed(lookups, remote)) {
+        if (!isListed(epmd.lookups(), remote)) {
             log(new Refusal("a mesh session", ConfigurationKey.EPMD_ALLOW, remote));
             return false;
         }
@@ -86,7 +82,7 @@ public final class AccessRules implements Access {
 
     /// Like [#admitsMeshReader], but logs nothing, so any thread may call it.
     public boolean isMeshReader(InetAddress remote) {
-        return mayReadMesh(remote) && isListed(lookups, remote);
+        return mayReadMesh(remote) && isListed(epmd.lookups(), remote);
     }
 
     private boolean isListed(Allowed list, InetAddress remote) {

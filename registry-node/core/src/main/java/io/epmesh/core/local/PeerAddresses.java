@@ -29,12 +29,8 @@ public final class PeerAddresses {
         this.table = table;
     }
 
-    public boolean contains(InetAddress address) {
-        return now().contains(address);
-    }
-
     @SuppressWarnings("ReferenceEquality") // fast; an equal copy only causes a rebuild
-    private Set<InetAddress> now() {
+    public boolean contains(InetAddress address) {
         PMap<PeerId, PeerDescription> descriptions = table.get().descriptions();
         if (known.from() != descriptions) {
             known =
@@ -44,7 +40,7 @@ public final class PeerAddresses {
                                     .flatMap(peer -> of(peer).stream())
                                     .collect(Collectors.toUnmodifiableSet()));
         }
-        return known.addresses();
+        return known.addresses().contains(address);
     }
 
     /// The addresses of one peer's host.

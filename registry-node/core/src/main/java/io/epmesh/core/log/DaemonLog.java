@@ -55,7 +55,8 @@ public final class DaemonLog {
                     case DEBUG, INFO, WARNING -> Level.WARNING;
                     case ERROR, OFF -> Level.SEVERE;
                 });
-        EPMESH.setLevel(level(level));
+        // A System.Logger level has the same number as its counterpart in java.util.logging.
+        EPMESH.setLevel(Level.parse(Integer.toString(level.getSeverity())));
         Thread.setDefaultUncaughtExceptionHandler((thread, bug) ->
                 EPMESH.log(Level.SEVERE, "thread " + thread.getName() + " has failed", bug));
     }
@@ -87,17 +88,5 @@ public final class DaemonLog {
         return Stream.of(ROOT.getHandlers())
                 .filter(LogQueue.class::isInstance)
                 .map(LogQueue.class::cast);
-    }
-
-    private static Level level(Logger.Level level) {
-        return switch (level) {
-            case ALL -> Level.ALL;
-            case TRACE -> Level.FINER;
-            case DEBUG -> Level.FINE;
-            case INFO -> Level.INFO;
-            case WARNING -> Level.WARNING;
-            case ERROR -> Level.SEVERE;
-            case OFF -> Level.OFF;
-        };
     }
 }

@@ -6,7 +6,6 @@ import io.epmesh.core.mesh.MappingCheck;
 import io.epmesh.core.mesh.Mesh;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
-import io.epmesh.names.MappingEdits;
 import io.epmesh.names.MappingRequest;
 import java.util.concurrent.CompletionStage;
 
@@ -19,7 +18,8 @@ record MappingHandlers(Mesh mesh) {
         handlers.add(MappingCalls.REMOVE, this::remove);
         handlers.write(MappingCalls.ADD_LATE, this::addLate);
         handlers.write(MappingCalls.REMOVE_LATE, this::removeLate);
-        handlers.write(MappingCalls.BATCH, (it, log) -> edit(it.checked(), log));
+        handlers.write(
+                MappingCalls.BATCH, (it, log) -> log.edited(mesh.editMappings(it.checked())));
         handlers.add(
                 MappingCalls.MEASURE,
                 (it, reply) -> reply.when(mesh.measure(it.checked()), reply::now));
@@ -38,10 +38,6 @@ record MappingHandlers(Mesh mesh) {
     private CompletionStage<WriteOutcome> removeLate(MappingCalls.RemoveLate late, ChangeLog log) {
         FullName node = FullName.parse(late.node());
         return log.removed(node, mesh.removeLate(node, late.made()));
-    }
-
-    private CompletionStage<WriteOutcome> edit(MappingEdits edits, ChangeLog log) {
-        return log.edited(mesh.editMappings(edits));
     }
 
     private void remove(String name, SessionReply<Boolean> reply) {
