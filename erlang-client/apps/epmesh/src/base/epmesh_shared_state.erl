@@ -95,11 +95,7 @@ is_first_warning(Subject) ->
 
 -spec set_timed_out(Host :: term(), boolean()) -> ok.
 set_timed_out(Host, HasTimedOut) ->
-    try
-        set({timed_out, Host}, HasTimedOut andalso erlang:monotonic_time(millisecond))
-    catch
-        error:badarg -> ok
-    end.
+    set_if_started({timed_out, Host}, HasTimedOut andalso erlang:monotonic_time(millisecond)).
 
 -spec has_timed_out(Host :: term(), WithinMs :: timeout()) -> boolean().
 has_timed_out(Host, WithinMs) ->
@@ -111,11 +107,7 @@ has_timed_out(Host, WithinMs) ->
 
 -spec set_host_addresses(Host :: binary(), inet | inet6, [inet:ip_address()]) -> ok.
 set_host_addresses(Host, Family, Addresses) ->
-    try
-        set({addresses, binary:copy(Host), Family}, Addresses)
-    catch
-        error:badarg -> ok
-    end.
+    set_if_started({addresses, binary:copy(Host), Family}, Addresses).
 
 -spec host_addresses(Host :: binary(), inet | inet6) -> [inet:ip_address()].
 host_addresses(Host, Family) -> get({addresses, Host, Family}, []).
@@ -221,6 +213,13 @@ subscribers() -> [{Ref, Pid} || [Ref, Pid] <- ets:match(?MODULE, {{subscriber, '
 set(Key, Value) ->
     true = ets:insert(?MODULE, {Key, Value}),
     ok.
+
+set_if_started(Key, Value) ->
+    try
+        set(Key, Value)
+    catch
+        error:badarg -> ok
+    end.
 
 get(Key, Default) ->
     try ets:lookup(?MODULE, Key) of

@@ -63,26 +63,24 @@ find(Node) ->
 
 -spec endpoint(binary()) -> endpoint() | undefined.
 endpoint(Node) ->
-    try
-        ets:lookup_element(?NAMES, Node, 2)
-    catch
-        %% The node has no row, or the table does not exist because the client is not started.
-        error:badarg -> undefined
-    end.
+    column(Node, 2).
 
 -spec info(binary()) -> epmesh_codec:node_info() | undefined.
 info(Node) ->
-    try ets:lookup_element(?NAMES, Node, 3) of
+    case column(Node, 3) of
+        undefined -> undefined;
         Record -> epmesh_entry_codec:node_info(Record)
-    catch
-        error:badarg -> undefined
     end.
 
 -spec generation(binary()) -> non_neg_integer() | undefined.
 generation(Node) ->
+    column(Node, 4).
+
+column(Node, Position) ->
     try
-        ets:lookup_element(?NAMES, Node, 4)
+        ets:lookup_element(?NAMES, Node, Position)
     catch
+        %% The node has no row, or the table does not exist because the client is not started.
         error:badarg -> undefined
     end.
 
