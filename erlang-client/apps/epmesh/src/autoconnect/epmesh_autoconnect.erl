@@ -8,7 +8,7 @@
 -export([await/1, longest_start_ms/0]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--import(epmesh_times, [ms/1]).
+-import(epmesh_times, [ms/1, now_ms/0]).
 
 %% How long startup waits by default for the local peer (the epmesh daemon) to be ready.
 -define(WAIT_SECONDS, 5).
@@ -314,5 +314,3 @@ report_link(#{link := up}, #state{warned = true} = State) ->
     State#state{warned = false};
 report_link(_, State) ->
     State.
-
-now_ms() -> erlang:monotonic_time(millisecond).

@@ -9,7 +9,7 @@
 -module(epmesh_times).
 
 %% COMPAT(0.9.0): its epmdless library recognizes this client by the export of default/1.
--export([ms/1, default/1, next/1]).
+-export([ms/1, default/1, next/1, now_ms/0]).
 
 -spec ms(Name :: atom()) -> pos_integer().
 ms(Name) ->
@@ -27,7 +27,10 @@ first_match(_Name, [], Default) -> Default.
 -spec next(Name :: atom()) -> integer().
 next(Name) ->
     Interval = ms(Name),
-    (floor(erlang:monotonic_time(millisecond) / Interval) + 1) * Interval.
+    (floor(now_ms() / Interval) + 1) * Interval.
+
+-spec now_ms() -> integer().
+now_ms() -> erlang:monotonic_time(millisecond).
 
 given() ->
     case application:get_env(epmesh, times) of

@@ -8,7 +8,7 @@
 -export([start_link/0, register/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--import(epmesh_times, [ms/1]).
+-import(epmesh_times, [ms/1, now_ms/0]).
 
 -record(state, {
     socket :: gen_tcp:socket() | undefined,
@@ -129,5 +129,3 @@ is_granted(Socket, Received) ->
 
 retry_after(Ms, State) ->
     State#state{socket = undefined, retry = erlang:start_timer(Ms, self(), retry)}.
-
-now_ms() -> erlang:monotonic_time(millisecond).

@@ -12,7 +12,7 @@
 
 -export_type([status/0]).
 
--import(epmesh_times, [ms/1]).
+-import(epmesh_times, [ms/1, now_ms/0]).
 
 %% - member: this node holds its name.
 %% - taken: another node holds the name at this node's peer.
@@ -309,5 +309,3 @@ report_taken(Node, Holder) ->
         "joins when the name is free. Stop the other node, or give each node its own name.",
         [Node, Holder]
     ).
-
-now_ms() -> erlang:monotonic_time(millisecond).

@@ -24,7 +24,7 @@
 
 -export_type([progress/0]).
 
--import(epmesh_times, [ms/1]).
+-import(epmesh_times, [ms/1, now_ms/0]).
 
 -compile({no_auto_import, [spawn/2]}).
 
@@ -584,8 +584,6 @@ execute({report, Status}, #state{ends = Ends} = State) ->
 execute({wake_after, Ms}, State) ->
     _ = erlang:send_after(Ms, self(), wake),
     State.
-
-now_ms() -> erlang:monotonic_time(millisecond).
 
 round_trip(#state{choice = Choice}) -> epmesh_cable_choice:round_trip(Choice).
 

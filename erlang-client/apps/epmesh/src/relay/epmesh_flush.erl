@@ -13,7 +13,7 @@
 -export([watch/1, start_link/0, at_exit/1, after_hooks/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--import(epmesh_times, [ms/1]).
+-import(epmesh_times, [ms/1, now_ms/0]).
 
 %% How often to poll for Elixir's start (two minutes in all). A node may connect during its boot,
 %% before the exit hook can be installed.
@@ -192,5 +192,3 @@ is_host_shutting_down() ->
         remote -> epmesh_shared_state:stop_reason() =:= shutdown;
         _ -> element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
     end.
-
-now_ms() -> erlang:monotonic_time(millisecond).

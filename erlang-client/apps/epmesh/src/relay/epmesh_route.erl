@@ -7,7 +7,7 @@
 
 -export_type([route/0, answer/0]).
 
--import(epmesh_times, [ms/1]).
+-import(epmesh_times, [ms/1, now_ms/0]).
 
 -type address() :: {inet:ip_address() | string(), inet:port_number()}.
 %% - stream: a resumable connection through the relay. The address is the relay's listener, for a
@@ -127,5 +127,3 @@ is_cut(Node, {ok, Socket}) ->
     lists:member(Answer, [{ok, {cable, later}}, {ok, {cable, ended}}]);
 is_cut(_Node, {error, _NoPeer}) ->
     false.
-
-now_ms() -> erlang:monotonic_time(millisecond).
