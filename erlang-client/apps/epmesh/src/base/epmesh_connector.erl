@@ -8,6 +8,7 @@
 
 -export_type([peer/0, result/0]).
 
+-import(epmesh_resolver, [await/1]).
 -import(epmesh_times, [ms/1]).
 
 %% The names or addresses of one peer, to try in turn.
@@ -138,24 +139,19 @@ unresolved() ->
 %% start waits for this.
 -spec resolving_to_this_host([peer()]) -> [peer()].
 resolving_to_this_host(Peers) ->
-    [Peer || {Peer, Monitor} <- start_queries(Peers), exit_reason(Monitor) =:= true].
+    [Peer || {Peer, Monitor} <- start_queries(Peers), await(Monitor) =:= true].
 
 %% Like resolving_to_this_host/1, but returns at most one peer, and does not wait for later names.
 -spec first_resolving_to_this_host([peer()]) -> [peer()].
 first_resolving_to_this_host(Peers) ->
     Queries = start_queries(Peers),
-    FromOwn = lists:dropwhile(fun({_, Monitor}) -> exit_reason(Monitor) =/= true end, Queries),
+    FromOwn = lists:dropwhile(fun({_, Monitor}) -> await(Monitor) =/= true end, Queries),
     lists:foreach(fun({_, Monitor}) -> erlang:demonitor(Monitor, [flush]) end, FromOwn),
     [Peer || {Peer, _} <- lists:sublist(FromOwn, 1)].
 
 start_queries(Peers) ->
     Ask = fun(Peer) -> spawn_monitor(fun() -> exit(resolves_to_this_host(Peer)) end) end,
     [{Peer, element(2, Ask(Peer))} || Peer <- Peers].
-
-exit_reason(Monitor) ->
-    receive
-        {'DOWN', Monitor, process, _, Reason} -> Reason
-    end.
 
 resolves_to_this_host({[Host | _], _Port}) ->
     Answer =

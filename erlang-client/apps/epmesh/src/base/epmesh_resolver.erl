@@ -2,7 +2,7 @@
 %% inet:getaddr/3 and gen_tcp:connect/4, so the client passes no host name to those functions.
 -module(epmesh_resolver).
 
--export([address/3, addresses/3, connect/4, within/2, unless_slow/3]).
+-export([address/3, addresses/3, connect/4, within/2, unless_slow/3, await/1, await/3]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -106,4 +106,16 @@ try_ask(Ask) ->
         Ask()
     catch
         _:Reason -> {error, Reason}
+    end.
+
+%% Waits for a monitored process whose exit reason is its answer.
+-spec await(Monitor :: reference()) -> term().
+await(Monitor) -> await(Monitor, infinity, never).
+
+%% Like await/1, but returns IfLate after Timeout. The process keeps running.
+-spec await(Monitor :: reference(), timeout(), IfLate :: term()) -> term().
+await(Monitor, Timeout, IfLate) ->
+    receive
+        {'DOWN', Monitor, process, _, Answer} -> Answer
+    after Timeout -> IfLate
     end.

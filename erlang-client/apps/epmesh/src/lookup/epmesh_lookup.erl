@@ -8,7 +8,7 @@
 
 -export_type([found/0]).
 
--import(epmesh_resolver, [within/2]).
+-import(epmesh_resolver, [await/1, await/3, within/2]).
 -import(epmesh_times, [ms/1]).
 
 -type name() :: epmesh_text:text().
@@ -204,23 +204,17 @@ version(Node) ->
 %% mappings of the host are tried.
 resolve_unlisted(Node, Host, Family) ->
     {_, Query} = spawn_monitor(fun() -> exit(resolve(Host, Family)) end),
-    case await(Query, ms(resolve)) of
+    case await(Query, ms(resolve), pending) of
         pending ->
             case unlisted(Node, pending, Family) of
                 pending ->
-                    unlisted(Node, await(Query, infinity), Family);
+                    unlisted(Node, await(Query), Family);
                 Found ->
                     true = demonitor(Query, [flush]),
                     Found
             end;
         Resolved ->
             unlisted(Node, Resolved, Family)
-    end.
-
-await(Query, Timeout) ->
-    receive
-        {'DOWN', Query, process, _, Answer} -> Answer
-    after Timeout -> pending
     end.
 
 %% A host without a peer can have nodes without a mapping, such as a remote shell. If the system

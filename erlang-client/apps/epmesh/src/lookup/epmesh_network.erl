@@ -8,6 +8,7 @@
 
 -export([endpoint/2, address/3, choose/4]).
 
+-import(epmesh_resolver, [await/1, await/3]).
 -import(epmesh_times, [ms/1]).
 
 -type family() :: inet | inet6.
@@ -99,7 +100,7 @@ by_resolver(Host, Family) ->
     Ask = fun() ->
         {_, Query} = spawn_monitor(fun() -> exit(ask_resolver(Host, Family)) end),
         Answer =
-            case await(Query, ms(resolve_local)) of
+            case await(Query, ms(resolve_local), {error, timeout}) of
                 {error, timeout} -> late(Query, Host, Family);
                 InTime -> InTime
             end,
@@ -116,9 +117,9 @@ by_resolver(Host, Family) ->
 late(Query, Host, Family) ->
     case by_peer_if(epmesh_shared_state:host_addresses(Host, Family) =:= [], Host) of
         {undefined, answers} ->
-            await(Query, infinity);
+            await(Query);
         {undefined, untried} ->
-            warn_if_late(await(Query, ms(resolve)), Host);
+            warn_if_late(await(Query, ms(resolve), {error, timeout}), Host);
         {undefined, fails} ->
             warn_if_late({error, timeout}, Host);
         {[_ | _] = Addresses, _} ->
@@ -126,12 +127,6 @@ late(Query, Host, Family) ->
             {error, timeout};
         _HasEarlierAnswerOrNone ->
             {error, timeout}
-    end.
-
-await(Query, Timeout) ->
-    receive
-        {'DOWN', Query, process, _, Answer} -> Answer
-    after Timeout -> {error, timeout}
     end.
 
 warn_if_late({error, timeout} = Late, Host) ->

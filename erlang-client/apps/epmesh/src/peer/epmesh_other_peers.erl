@@ -58,11 +58,8 @@ entries({ok, Records}) -> [epmesh_entry_codec:node_info(It) || {_, _, It} <- Rec
 entries(_Silent) -> [].
 
 await_names(Monitor) ->
-    receive
-        {'DOWN', Monitor, process, _, Result} ->
-            {names, Entries} = Result,
-            Entries
-    end.
+    {names, Entries} = epmesh_resolver:await(Monitor),
+    Entries.
 
 running(Entries) -> [Entry || #{state := up} = Entry <- Entries].
 

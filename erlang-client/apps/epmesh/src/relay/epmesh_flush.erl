@@ -126,12 +126,7 @@ terminate(_Reason, Carriers) ->
 
 flush_all(Carriers) ->
     Flushes = [spawn_monitor(fun() -> flush(Carrier) end) || Carrier <- maps:values(Carriers)],
-    lists:foreach(fun await/1, Flushes).
-
-await({_Pid, Monitor}) ->
-    receive
-        {'DOWN', Monitor, process, _, _} -> ok
-    end.
+    lists:foreach(fun({_Pid, Monitor}) -> epmesh_resolver:await(Monitor) end, Flushes).
 
 flush(Carrier) ->
     case epmesh_carrier:progress(Carrier) of
