@@ -36,13 +36,8 @@ caller(Entries) ->
         hosts => maps:from_list([{Id, Hosts} || #{id := Id, hosts := Hosts} <- Peers])
     }.
 
-peers(_AreNeeded = false) ->
-    [];
-peers(true) ->
-    case epmesh_session:request(peers, ms(candidates)) of
-        {ok, Peers} -> Peers;
-        {error, _} -> []
-    end.
+peers(_AreNeeded = false) -> [];
+peers(true) -> epmesh_directory:peers(ms(candidates)).
 
 -spec is_assumed(epmesh:entry()) -> boolean().
 is_assumed(#{host_is := HostIs, source := Source}) ->

@@ -8,11 +8,7 @@
 -spec names(Host :: binary(), Timeout :: pos_integer()) ->
     {ok | mapped, [{string(), inet:port_number()}]} | unknown.
 names(Host, Timeout) ->
-    Peer =
-        case epmesh_session:request(peers, Timeout) of
-            {ok, Peers} -> peer_of(Host, Peers);
-            {error, _} -> undefined
-        end,
+    Peer = peer_of(Host, epmesh_directory:peers(Timeout)),
     case {Peer, epmesh_situation:peer()} of
         {#{self := true}, local} -> registered_here(Timeout);
         _ -> in_mesh(Host, Peer)

@@ -89,8 +89,8 @@ fact({is_relayed, Port}, #lookup{node = Node}) ->
         is_listed_here(Node, Port);
 fact(listing, #lookup{node = Node}) ->
     case entry(Node) of
-        undefined -> unlisted;
-        Listed -> {Listed, epmesh_situation:relay()}
+        {ok, {_, _, _} = Listed} -> {Listed, epmesh_situation:relay()};
+        _UnknownOrError -> unlisted
     end;
 fact({on_loopback, Listed}, #lookup{node = Node, family = Family}) ->
     on_loopback(Node, Listed, Family);
@@ -126,12 +126,9 @@ is_listed_here(Node, Port) ->
 
 entry(Node) ->
     case epmesh_directory:confirmed(Node) of
-        undefined -> answered(epmesh_directory:ask(Node, ms(ask)));
-        Listed -> Listed
+        undefined -> epmesh_directory:ask(Node, ms(ask));
+        Listed -> {ok, Listed}
     end.
-
-answered({ok, ListedOrUndefined}) -> ListedOrUndefined;
-answered({error, _}) -> undefined.
 
 %% A mapping says where its node is, whatever the node's name is.
 on_loopback(Node, {_, {Address, Port, Version}, Record}, Family) ->

@@ -1,7 +1,7 @@
 %% The entries of the mesh: from this node's table if that has the answer, otherwise from the peer.
 -module(epmesh_directory).
 
--export([names/0, lookup/1, lookup_at_peer/1, confirmed/1, ask/2, peer/1]).
+-export([names/0, lookup/1, lookup_at_peer/1, confirmed/1, ask/2, peer/1, peers/1]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -86,11 +86,15 @@ ask(Node, Timeout) ->
 %% Asks for a peer of the mesh by its id.
 -spec peer(Id :: binary()) -> {ok, epmesh_codec:peer()} | error.
 peer(Id) ->
-    case epmesh_session:request(peers, ms(request)) of
-        {ok, Peers} -> find_peer(Id, Peers);
-        {error, _} -> error
+    case [Peer || #{id := Its} = Peer <- peers(ms(request)), Its =:= Id] of
+        [Peer | _] -> {ok, Peer};
+        [] -> error
     end.
 
-find_peer(Id, [#{id := Id} = Peer | _]) -> {ok, Peer};
-find_peer(Id, [_ | Others]) -> find_peer(Id, Others);
-find_peer(_Id, []) -> error.
+%% Asks for the peers of the mesh. Returns [] if the request fails.
+-spec peers(Timeout :: pos_integer()) -> [epmesh_codec:peer()].
+peers(Timeout) ->
+    case epmesh_session:request(peers, Timeout) of
+        {ok, Peers} -> Peers;
+        {error, _} -> []
+    end.
