@@ -47,22 +47,12 @@ in_hosts_file(Host) ->
         nomatch -> []
     end.
 
-%% Opens the file raw, because distribution starts before the file server. As for the system's
+%% Uses prim_file, because distribution starts before the file server. As for the system's
 %% resolver, a file that cannot be read has no names.
 hosts_file() ->
-    case file:open("/etc/hosts", [read, raw, binary]) of
-        {ok, File} ->
-            Text = read_all(File),
-            ok = file:close(File),
-            Text;
-        {error, _} ->
-            []
-    end.
-
-read_all(File) ->
-    case file:read(File, 65536) of
-        {ok, Part} -> [Part | read_all(File)];
-        _EndOrError -> []
+    case prim_file:read_file("/etc/hosts") of
+        {ok, Text} -> Text;
+        {error, _} -> <<>>
     end.
 
 %% Returns 16 secure random bytes. Uses prim_file, because the file server may not be running yet.
