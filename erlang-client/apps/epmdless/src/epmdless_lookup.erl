@@ -288,22 +288,16 @@ or_assumed(Unknown, none) -> Unknown.
 %% `removed`, `mesh` if the mesh's entry should be used, or `unmapped` if no local change applies.
 own(Name, Host, Family) ->
     case change(Name, Host) of
-        {Node, Change} -> decide(Change, epmesh_names:info(Node), Host, Family);
-        undefined -> unmapped
+        {Node, #{} = Change} -> decide(Change, epmesh_names:info(Node), Host, Family);
+        _NoChange -> unmapped
     end.
 
 %% Finds this node's change for a name. Changes are ignored with EPMESH_VIA, because all connections
 %% then go through the remote peer.
 change(Name, Host) ->
     case {epmesh_self:is_forwarded(), epmesh_text:full_name(Name, Host)} of
-        {false, {ok, Node}} -> change(Node);
+        {false, {ok, Node}} -> {Node, epmdless_changes:get(Node)};
         _ -> undefined
-    end.
-
-change(Node) ->
-    case epmdless_changes:get(Node) of
-        undefined -> undefined;
-        Change -> {Node, Change}
     end.
 
 decide(#{to := removed}, #{source := mapping}, _Host, _Family) ->

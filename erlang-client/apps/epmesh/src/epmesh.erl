@@ -63,7 +63,7 @@
 %% @doc Adds a mapping, so that all nodes find a node that its own host's epmd does not know.
 -spec add_node(name(), inet:port_number()) -> ok | {error, reason()}.
 add_node(Node, Port) ->
-    add(Node, {ok, undefined}, Port).
+    add(Node, undefined, Port).
 
 %% @doc Like add_node/2, for a node whose host or address differs from the host in its name.
 -spec add_node(name(), Host :: inet:ip_address() | epmesh_text:text(), inet:port_number()) ->
@@ -71,18 +71,17 @@ add_node(Node, Port) ->
 add_node(Node, Host, Port) when is_tuple(Host) ->
     case inet:ntoa(Host) of
         {error, einval} -> {error, {bad_host, Host}};
-        Text -> add(Node, {ok, list_to_binary(Text)}, Port)
+        Text -> add(Node, list_to_binary(Text), Port)
     end;
 add_node(Node, Host, Port) ->
-    case text(Host) of
-        {ok, <<>>} -> {error, {bad_host, Host}};
-        {ok, Text} -> add(Node, {ok, Text}, Port);
-        error -> {error, {bad_host, Host}}
+    case epmesh_text:to_binary(Host) of
+        {ok, Text} when Text =/= <<>> -> add(Node, Text, Port);
+        _ -> {error, {bad_host, Host}}
     end.
 
 add(_Node, _Host, Port) when not is_integer(Port); Port < 1; Port > 65535 ->
     {error, {bad_port, Port}};
-add(Node, {ok, Host}, Port) ->
+add(Node, Host, Port) ->
     with_name(Node, fun(Name) -> write({add_mapping, Name, Host, Port}) end).
 
 %% @doc Removes a node's mapping, if there is one. A registered node stays.
@@ -198,7 +197,7 @@ diagnose(Node) ->
     end).
 
 with_name(Node, Do) ->
-    case text(Node) of
+    case epmesh_text:to_binary(Node) of
         {ok, Name} ->
             case binary:split(Name, <<"@">>, [global]) of
                 [Short, Host] when Short =/= <<>>, Host =/= <<>> -> Do(Name);
@@ -207,8 +206,6 @@ with_name(Node, Do) ->
         error ->
             {error, {bad_name, Node}}
     end.
-
-text(Text) -> epmesh_text:to_binary(Text).
 
 write(Request) ->
     case outcome(epmesh_operator:write(Request, ms(request))) of

@@ -47,10 +47,7 @@ connect(Owner, Family, Which) ->
                 {Host, Port}
              || {Hosts, Port} <- chosen(Which, Peers), Host <- preferred(Family, Hosts)
             ],
-            case try_hosts(Endpoints, no_address) of
-                {ok, Socket} -> hand_over(Socket, Owner);
-                {error, Reason} -> {unreachable, Reason}
-            end;
+            try_hosts(Endpoints, Owner, no_address);
         {error, Reason} ->
             {unreachable, Reason}
     end.
@@ -68,15 +65,15 @@ hand_over(Socket, Owner) ->
 preferred(inet, Hosts) -> Hosts;
 preferred(inet6, Hosts) -> lists:reverse(Hosts).
 
-try_hosts([], Reason) ->
-    {error, Reason};
-try_hosts([{Host, Port} | Others], _) ->
+try_hosts([], _Owner, Reason) ->
+    {unreachable, Reason};
+try_hosts([{Host, Port} | Others], Owner, _) ->
     Options = [binary, {active, false}, {nodelay, true}, {send_timeout, ms(connect)}],
     %% Force the inet backend, because epmesh_socket needs the socket to be an Erlang port.
     Kind = [{inet_backend, inet} | family(Host)],
     case epmesh_resolver:connect(Host, Port, Kind ++ Options, ms(connect)) of
-        {ok, Socket} -> {ok, Socket};
-        {error, Reason} -> try_hosts(Others, Reason)
+        {ok, Socket} -> hand_over(Socket, Owner);
+        {error, Reason} -> try_hosts(Others, Owner, Reason)
     end.
 
 family(Host) when tuple_size(Host) =:= 8 -> [inet6];

@@ -361,9 +361,10 @@ explain_closed(Node, {Address, Port}, At) ->
 %% and lists the node as connected until then.
 check_cable(Node) ->
     Pair = lists:sort([Node, atom_to_binary(node(), utf8)]),
+    Cables = ask_peer(cables),
     Effects = [
         Effect
-     || {cable, #{source := A, target := B, to_target := There, to_source := Back}} <- cables(),
+     || {cable, #{source := A, target := B, to_target := There, to_source := Back}} <- Cables,
         lists:sort([A, B]) =:= Pair,
         Effect <- [There, Back]
     ],
@@ -404,7 +405,7 @@ cuts(Node) ->
     [Ours, Theirs] = [{Each, hosts(Each, Peers)} || Each <- [atom_to_binary(node(), utf8), Node]],
     [
         Rule
-     || {cut, #{low := Low, high := High} = Rule} <- cables(),
+     || {cut, #{low := Low, high := High} = Rule} <- ask_peer(cables),
         is_cut(maps:get(low_to_high, Rule)) orelse is_cut(maps:get(high_to_low, Rule)),
         (matches(Low, Ours) andalso matches(High, Theirs)) orelse
             (matches(Low, Theirs) andalso matches(High, Ours))
@@ -423,9 +424,6 @@ hosts(Node, Peers) ->
         #{peer := Owner} -> [H || #{id := Id, hosts := Hosts} <- Peers, Id =:= Owner, H <- Hosts];
         undefined -> []
     end.
-
-cables() ->
-    ask_peer(cables).
 
 ask_peer(Request) ->
     case epmesh_session:request(Request, ms(request)) of

@@ -100,16 +100,13 @@ text({Purpose, Number}) ->
     Host = lists:last(binary:split(atom_to_binary(node(), utf8), <<"@">>)),
     iolist_to_binary(io_lib:format("-epmesh-~s-~b@~s", [Purpose, Number, Host])).
 
-answer_challenge(Link, Name, Node, {ok, <<$N, _:64, Theirs:32, _:32, Size:16, Rest/bits>>}) ->
-    case Rest of
-        <<Found:Size/binary, _/bits>> ->
-            case to_utf8(Found) of
-                Node when element(1, Name) =:= probe -> accepted;
-                Node -> prove_cookie(Link, Name, Node, Theirs);
-                Other -> {other_node, Other}
-            end;
-        _ ->
-            no_answer
+answer_challenge(
+    Link, Name, Node, {ok, <<$N, _:64, Theirs:32, _:32, Size:16, Found:Size/binary, _/bits>>}
+) ->
+    case to_utf8(Found) of
+        Node when element(1, Name) =:= probe -> accepted;
+        Node -> prove_cookie(Link, Name, Node, Theirs);
+        Other -> {other_node, Other}
     end;
 answer_challenge(_Link, _Name, _Node, _NoChallenge) ->
     no_answer.

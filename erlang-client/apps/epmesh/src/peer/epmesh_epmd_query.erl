@@ -22,22 +22,19 @@ ask(<<>>) ->
     unknown;
 ask(Node) ->
     [Short | _] = binary:split(Node, <<"@">>),
-    case is_known(Node) of
-        true -> peer;
-        false ->
-            case is_known(Short) of
-                true -> epmd;
-                false -> unknown;
-                gone -> gone
-            end;
-        gone -> gone
+    case probe(Node, peer) of
+        unknown -> probe(Short, epmd);
+        PeerOrGone -> PeerOrGone
     end.
 
-is_known(Name) ->
+probe(Name, IfFound) ->
     {_, Mon} = epmesh_connector:start(inet),
     receive
         {'DOWN', Mon, process, _, {connected, Socket}} ->
-            look_up(Socket, Name) =/= unknown;
+            case look_up(Socket, Name) of
+                unknown -> unknown;
+                _Found -> IfFound
+            end;
         {'DOWN', Mon, process, _, _} ->
             gone
     end.

@@ -248,10 +248,8 @@ connected({connected, Socket}, #state{own = Own} = State) ->
             ok = gen_tcp:close(Socket),
             retry_later(Reason, State)
     end;
-connected({unreachable, _} = Reason, State) ->
-    retry_later(Reason, answer({ok, -1}, State));
-connected(Crash, State) ->
-    retry_later(Crash, answer({ok, -1}, State)).
+connected(UnreachableOrCrash, State) ->
+    retry_later(UnreachableOrCrash, answer({ok, -1}, State)).
 
 epmd_reply(more, Socket, Received, Timer, State) ->
     State#state{phase = {sent, Socket, Received, Timer}};
