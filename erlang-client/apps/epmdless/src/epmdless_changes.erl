@@ -2,7 +2,7 @@
 %% could not share yet. Lookups read it in their own process; only epmdless_sharing writes to it.
 -module(epmdless_changes).
 
--export([create/0, put/2, delete/1, get/1, all/0, at/2]).
+-export([put/2, delete/1, get/1, all/0, at/2]).
 
 -export_type([change/0, target/0]).
 
@@ -25,15 +25,6 @@
     %% The mesh's entry for the node before the change.
     before := epmesh_codec:node_info() | undefined
 }.
-
-%% Creates the ETS table unless it exists. The calling process owns the table.
--spec create() -> ok.
-create() ->
-    case ets:whereis(?MODULE) of
-        undefined -> ?MODULE = ets:new(?MODULE, [named_table, public]);
-        _Exists -> ?MODULE
-    end,
-    ok.
 
 -spec put(Node :: binary(), change()) -> ok.
 put(Node, Change) ->

@@ -11,7 +11,7 @@
 %% Only epmdless_sharing uses the table. Rows: {OwnPeerId, #{OtherPeerId => other()}}.
 -module(epmdless_history).
 
--export([create/0, snapshot/1, mark/1, keep_only/1, classify_missing/3]).
+-export([snapshot/1, mark/1, keep_only/1, classify_missing/3]).
 
 -export_type([snapshot/0, mark/0]).
 
@@ -23,15 +23,6 @@
 -type mark() :: {PeerId :: binary(), At :: integer()}.
 %% A remote peer. up_at is the `at` of the last snapshot in which that peer was up.
 -type other() :: #{host := binary(), up_at := integer() | never}.
-
-%% Creates the ETS table unless it exists. The calling process owns the table.
--spec create() -> ok.
-create() ->
-    case ets:whereis(?MODULE) of
-        undefined -> ?MODULE = ets:new(?MODULE, [named_table, public]);
-        _Exists -> ?MODULE
-    end,
-    ok.
 
 %% Records a snapshot of the local peer's list of peers. Fails if the local peer does not list
 %% itself, which happens early in its start.

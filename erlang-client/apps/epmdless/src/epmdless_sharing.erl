@@ -43,9 +43,14 @@ start() ->
 %% Runs in the process of epmesh_sup, so that the tables survive a crash of this server.
 -spec start_child() -> {ok, pid()} | {error, term()}.
 start_child() ->
-    ok = epmdless_changes:create(),
-    ok = epmdless_history:create(),
+    lists:foreach(fun ensure_table/1, [epmdless_changes, epmdless_history]),
     epmesh_restarter:start_link(?MODULE, []).
+
+ensure_table(Name) ->
+    case ets:whereis(Name) of
+        undefined -> ets:new(Name, [named_table, public]);
+        _Exists -> Name
+    end.
 
 -spec start_link() -> {ok, pid()} | {error, term()}.
 start_link() ->

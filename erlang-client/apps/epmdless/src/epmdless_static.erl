@@ -20,10 +20,7 @@ register_node(Name, Port, Driver) ->
 
 -spec listen_port_please(atom() | string(), term()) -> {ok, inet:port_number()}.
 listen_port_please(Name, Host) ->
-    case {epmdless_port:dist(), epmesh_epmd:listen_port_please(Name, Host)} of
-        {{ok, Port}, _} -> {ok, Port};
-        {error, Given} -> Given
-    end.
+    epmdless_client:listen_port_please(Name, Host).
 
 -spec address_please(string(), string(), inet | inet6) -> epmdless_lookup:found().
 address_please(Name, Host, Family) ->
