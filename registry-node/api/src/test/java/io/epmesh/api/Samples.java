@@ -1,6 +1,7 @@
 package io.epmesh.api;
 
 import io.epmesh.api.disk.UnwrittenFile;
+import io.epmesh.api.report.ConfigurationProblem;
 import io.epmesh.api.report.DivergenceTimes;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.RefusedNode;
@@ -84,7 +85,9 @@ public final class Samples {
                     2,
                     Optional.of(Duration.ZERO),
                     true,
-                    0);
+                    0,
+                    List.of(),
+                    List.of());
 
     /// A peer that is up, and that no status lists.
     public static final PeerEntry NEWCOMER =
@@ -100,7 +103,9 @@ public final class Samples {
                     0,
                     Optional.of(Duration.ZERO),
                     false,
-                    0);
+                    0,
+                    List.of(),
+                    List.of());
 
     /// A peer about which little is known.
     public static final PeerEntry SILENT =
@@ -116,7 +121,9 @@ public final class Samples {
                     0,
                     Optional.empty(),
                     false,
-                    0);
+                    0,
+                    List.of(),
+                    List.of());
 
     /// A peer that is quarantined because it publishes more data than is allowed.
     public static final PeerEntry QUARANTINED =
@@ -132,7 +139,9 @@ public final class Samples {
                     0,
                     Optional.empty(),
                     false,
-                    0);
+                    0,
+                    List.of(),
+                    List.of());
 
     /// A mapping in conflict.
     public static final MappingEntry MAPPING =
@@ -192,6 +201,39 @@ public final class Samples {
 
     private Samples() {}
 
+    /// The readiness of a peer that has no problems, on a host that is not new.
+    public static Readiness readiness(boolean joined, boolean hostsPending) {
+        return new Readiness(
+                joined, List.of(), hostsPending, 0, List.of(), List.of(), false, List.of(), 0);
+    }
+
+    /// The same readiness, for a host that is new to the mesh.
+    public static Readiness onNewHost(Readiness it) {
+        return copy(it, true, it.configurationProblems(), it.writerIds());
+    }
+
+    public static Readiness withWriterIds(Readiness it, int writerIds) {
+        return copy(it, it.hostIsNew(), it.configurationProblems(), writerIds);
+    }
+
+    public static Readiness withProblems(Readiness it, List<ConfigurationProblem> problems) {
+        return copy(it, it.hostIsNew(), problems, it.writerIds());
+    }
+
+    private static Readiness copy(
+            Readiness it, boolean hostIsNew, List<ConfigurationProblem> problems, int writerIds) {
+        return new Readiness(
+                it.joined(),
+                it.problems(),
+                it.hostsPending(),
+                it.hostsOmitted(),
+                it.unwritten(),
+                it.refused(),
+                hostIsNew,
+                problems,
+                writerIds);
+    }
+
     /// The same entry at a closed port of loopback.
     public static NodeEntry onLoopback(NodeEntry it) {
         return new NodeEntry(
@@ -232,7 +274,9 @@ public final class Samples {
                             0,
                             Optional.of(Duration.ofMinutes(i)),
                             false,
-                            0));
+                            0,
+                            List.of(),
+                            List.of()));
         }
         return peers;
     }

@@ -151,7 +151,9 @@ class ListOrderTest {
                 0,
                 Optional.empty(),
                 false,
-                0);
+                0,
+                List.of(),
+                List.of());
     }
 
     private static MappingEntry mapping(String host) {

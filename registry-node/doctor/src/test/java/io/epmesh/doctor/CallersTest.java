@@ -150,7 +150,9 @@ class CallersTest {
                         1,
                         Optional.empty(),
                         isHere,
-                        0);
+                        0,
+                        List.of(),
+                        List.of());
         inspector.atPort =
                 new PortOccupant.Peer(
                         List.of(),

@@ -58,7 +58,9 @@ final class ClosedRelayPortTest {
                         1,
                         Optional.empty(),
                         false,
-                        14372);
+                        14372,
+                        List.of(),
+                        List.of());
         FakeInspector inspector = new FakeInspector();
         inspector.atPort =
                 new PortOccupant.Peer(

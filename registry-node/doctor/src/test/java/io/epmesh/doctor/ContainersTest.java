@@ -2,11 +2,11 @@ package io.epmesh.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.api.Samples;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.HostFacts;
 import io.epmesh.api.config.Sources;
 import io.epmesh.api.report.DivergenceTimes;
-import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.RefusedNode;
 import io.epmesh.api.report.Status;
 import io.epmesh.doctor.inspection.FakeInspector;
@@ -91,7 +91,7 @@ final class ContainersTest {
     void refusedNode_isNamed_andWrongIfItsNameIsTaken(String step, boolean isTaken)
             throws Exception {
         inspector.readiness =
-                new Readiness(true, List.of(), false, 0)
+                Samples.readiness(true, false)
                         .with(List.of(new RefusedNode("app@web", BRIDGED, isTaken)));
 
         assertThat(results(step))
@@ -207,6 +207,8 @@ final class ContainersTest {
                 1,
                 Optional.empty(),
                 host == 1,
-                4372);
+                4372,
+                List.of(),
+                List.of());
     }
 }

@@ -29,7 +29,9 @@ final class Entries {
                 0,
                 Optional.of(Duration.ZERO),
                 true,
-                0);
+                0,
+                List.of(),
+                List.of());
     }
 
     static EpmdResult.Found found(int port) {

@@ -399,10 +399,10 @@ class HostCheckTest {
 
     @Test
     void run_halfOfTheWriterIdsAreUsed_warns() throws Exception {
-        inspector.readiness = inspector.readiness.with(List.of(), 32_767);
+        inspector.readiness = Samples.withWriterIds(inspector.readiness, 32_767);
         assertThat(results()).noneMatch(it -> it.step().equals("writers"));
 
-        inspector.readiness = inspector.readiness.with(List.of(), 32_768);
+        inspector.readiness = Samples.withWriterIds(inspector.readiness, 32_768);
         assertThat(advice())
                 .extracting(CheckResult::text)
                 .contains("the mesh has used 32768 of its 65536 writer ids");
@@ -501,7 +501,9 @@ class HostCheckTest {
                 0,
                 Optional.of(Duration.ZERO),
                 self,
-                0);
+                0,
+                List.of(),
+                List.of());
     }
 
     private static PortOccupant peer(List<PeerEntry> peers, String allow, boolean converged) {

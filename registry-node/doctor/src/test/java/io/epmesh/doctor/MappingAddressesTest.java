@@ -194,6 +194,8 @@ final class MappingAddressesTest {
                 0,
                 Optional.empty(),
                 number == 1,
-                0);
+                0,
+                List.of(),
+                List.of());
     }
 }

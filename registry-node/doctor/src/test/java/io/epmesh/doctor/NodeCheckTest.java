@@ -489,7 +489,9 @@ class NodeCheckTest {
                         1,
                         Optional.empty(),
                         false,
-                        0);
+                        0,
+                        List.of(),
+                        List.of());
         inspector.atPort =
                 new PortOccupant.Peer(
                         List.of(), List.of(owner), ((PortOccupant.Peer) inspector.atPort).status());

@@ -74,7 +74,9 @@ final class UnreachableHostsTest {
                         1,
                         Optional.empty(),
                         false,
-                        relayPort);
+                        relayPort,
+                        List.of(),
+                        List.of());
         List<PeerEntry> peers = List.of(Entries.self(), device);
         CheckResults results = new CheckResults();
         new UnreachableHosts(4369, inspector, results)

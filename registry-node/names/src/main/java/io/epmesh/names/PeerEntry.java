@@ -55,37 +55,6 @@ public record PeerEntry(
         keys = List.copyOf(keys);
     }
 
-    /// Describes a peer without a key, whose nodes are reached only at its advertised address.
-    public PeerEntry(
-            String id,
-            List<String> hosts,
-            State state,
-            List<String> advertise,
-            int epmdPort,
-            String gossipAddress,
-            String version,
-            long incarnation,
-            int names,
-            Optional<Duration> lastHeard,
-            boolean self,
-            int relayPort) {
-        this(
-                id,
-                hosts,
-                state,
-                advertise,
-                epmdPort,
-                gossipAddress,
-                version,
-                incarnation,
-                names,
-                lastHeard,
-                self,
-                relayPort,
-                List.of(),
-                List.of());
-    }
-
     private static boolean isHexDigit(int c) {
         return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
     }

@@ -36,22 +36,6 @@ public record Readiness(
         configurationProblems = List.copyOf(configurationProblems);
     }
 
-    /// Creates a readiness with no unwritten files, refused nodes or configuration problems, for a
-    /// host that is not new.
-    public Readiness(
-            boolean joined, List<JoinProblem> problems, boolean hostsPending, int hostsOmitted) {
-        this(
-                joined,
-                problems,
-                hostsPending,
-                hostsOmitted,
-                List.of(),
-                List.of(),
-                false,
-                List.of(),
-                0);
-    }
-
     /// {@return this readiness with these refused nodes}
     public Readiness with(List<RefusedNode> nodes) {
         return new Readiness(
@@ -62,34 +46,6 @@ public record Readiness(
                 unwritten,
                 nodes,
                 hostIsNew,
-                configurationProblems,
-                writerIds);
-    }
-
-    /// {@return a copy with these configuration problems and this number of writer ids}
-    public Readiness with(List<ConfigurationProblem> reported, int writers) {
-        return new Readiness(
-                joined,
-                problems,
-                hostsPending,
-                hostsOmitted,
-                unwritten,
-                refused,
-                hostIsNew,
-                reported,
-                writers);
-    }
-
-    /// {@return this readiness, for a host that is new to the mesh}
-    public Readiness onNewHost() {
-        return new Readiness(
-                joined,
-                problems,
-                hostsPending,
-                hostsOmitted,
-                unwritten,
-                refused,
-                true,
                 configurationProblems,
                 writerIds);
     }

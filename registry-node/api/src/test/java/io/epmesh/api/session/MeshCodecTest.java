@@ -192,7 +192,8 @@ class MeshCodecTest extends CallTableTest {
                             Map.entry(
                                     "readiness",
                                     Answered.of(
-                                            PeerCalls.READINESS, Samples.NOT_JOINED.onNewHost())),
+                                            PeerCalls.READINESS,
+                                            Samples.onNewHost(Samples.NOT_JOINED))),
                             Map.entry(
                                     "events",
                                     Answered.of(
@@ -272,7 +273,7 @@ class MeshCodecTest extends CallTableTest {
 
     @Test
     void readiness_writerIds_areReadAsWritten() {
-        Readiness sent = Samples.NOT_JOINED.with(List.of(), 40_000);
+        Readiness sent = Samples.withWriterIds(Samples.NOT_JOINED, 40_000);
 
         assertThat(PeerCalls.READINESS.decodeAnswer(PeerCalls.READINESS.encodeAnswer(1, sent)))
                 .isEqualTo(sent);

@@ -224,7 +224,9 @@ class BackupTest {
                                 0,
                                 Optional.empty(),
                                 it.getKey().equals(table.snapshot().self()),
-                                0))
+                                0,
+                                List.of(),
+                                List.of()))
                 .toList();
     }
 }

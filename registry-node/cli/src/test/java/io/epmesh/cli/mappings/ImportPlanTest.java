@@ -29,7 +29,9 @@ class ImportPlanTest {
                     0,
                     Optional.empty(),
                     true,
-                    0);
+                    0,
+                    List.of(),
+                    List.of());
 
     @Test
     void nameOfAPeer_isItsAddress_withoutTheResolver() throws IOException {

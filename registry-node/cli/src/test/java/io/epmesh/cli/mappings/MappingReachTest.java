@@ -82,7 +82,9 @@ class MappingReachTest implements EpmdResolution.Probes {
                         0,
                         Optional.empty(),
                         false,
-                        0));
+                        0,
+                        List.of(),
+                        List.of()));
         assertThat(add("x@" + host, "10.0.0.9", true)).hasSize(lines);
     }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.Samples;
-import io.epmesh.api.report.Readiness;
 import io.epmesh.cli.Epmesh;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.terminal.Invocation;
@@ -101,7 +100,7 @@ class ForgetCommandTest {
                     if (joined) {
                         mesh.peers = Samples.withDeadPeers(1);
                     }
-                    return new Readiness(joined, List.of(), false, 0);
+                    return Samples.readiness(joined, false);
                 };
 
         assertThat(forget("--orphaned").exits(0).out()).isEqualTo("forgot dead1 (d0000001)\n");
@@ -109,7 +108,7 @@ class ForgetCommandTest {
 
     @Test
     void orphaned_peerThatNeverJoins_forgetsNothing() {
-        mesh.readiness = _ -> new Readiness(false, List.of(), false, 0);
+        mesh.readiness = _ -> Samples.readiness(false, false);
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(said, true, UTF_8);
         Terminal terminal =

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class WaitCommandTest {
-    private static final Readiness HOSTS_PENDING = new Readiness(true, List.of(), true, 0);
+    private static final Readiness HOSTS_PENDING = Samples.readiness(true, true);
 
     private final FakeRelayMesh mesh = new FakeRelayMesh();
     private final SessionServer server = new SessionServer(mesh, List.of());
@@ -37,10 +37,7 @@ class WaitCommandTest {
     @Test
     void wait_endsWhenThePeerHasJoinedAndItsHostsFileIsComplete() {
         List<Readiness> steps =
-                List.of(
-                        Samples.NOT_JOINED,
-                        HOSTS_PENDING,
-                        new Readiness(true, List.of(), false, 0));
+                List.of(Samples.NOT_JOINED, HOSTS_PENDING, Samples.readiness(true, false));
         AtomicInteger asked = new AtomicInteger();
         mesh.readiness = _ -> steps.get(asked.getAndIncrement());
         assertThat(run("wait")).isZero();
@@ -50,9 +47,9 @@ class WaitCommandTest {
 
     @Test
     void wait_newHost_lastsUntilThePeerSaysThatOthersResolveIt() {
-        Readiness joined = new Readiness(true, List.of(), false, 0);
+        Readiness joined = Samples.readiness(true, false);
         long known = Duration.ofSeconds(6).toNanos();
-        mesh.readiness = _ -> nanos.get() < known ? joined.onNewHost() : joined;
+        mesh.readiness = _ -> nanos.get() < known ? Samples.onNewHost(joined) : joined;
         assertThat(run("wait", "--timeout", "2s")).isEqualTo(1);
         assertThat(out.toString(UTF_8)).contains("joined, but this host is new", "--timeout");
 

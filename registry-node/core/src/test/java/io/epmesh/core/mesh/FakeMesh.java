@@ -85,7 +85,7 @@ public class FakeMesh implements Mesh {
 
     /// Answers [#readiness].
     public volatile Function<Optional<String>, Readiness> readiness =
-            _ -> new Readiness(true, List.of(), false, 0);
+            _ -> Samples.readiness(true, false);
 
     /// The result of [#catchUp()].
     public volatile CompletionStage<Optional<Staleness>> caughtUp =

@@ -6,6 +6,7 @@ import static io.epmesh.names.MeshState.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.epmesh.api.Samples;
 import io.epmesh.api.config.StaticPort;
 import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.report.Readiness;
@@ -353,7 +354,7 @@ class ReplicatedMeshTest {
     private final class CountingPeer implements ReplicatedMesh.ThisPeer {
         @Override
         public Readiness readiness(Optional<String> host) {
-            return new Readiness(true, List.of(), false, 0);
+            return Samples.readiness(true, false);
         }
 
         @Override

@@ -72,7 +72,7 @@ class SessionReportsTest {
             assertThat(report(nCopies(ReportedProblems.MAX_PER_SESSION, large)).answer(1))
                     .isEqualTo(Nothing.NOTHING);
         }
-        Readiness all = Samples.NOT_JOINED.with(sessions.problems(), 0);
+        Readiness all = Samples.withProblems(Samples.NOT_JOINED, sessions.problems());
         Frame frame = PeerCalls.READINESS.encodeAnswer(1, all);
         assertThat(frame.fits()).isTrue();
         assertThat(PeerCalls.READINESS.decodeAnswer(frame)).isEqualTo(all);

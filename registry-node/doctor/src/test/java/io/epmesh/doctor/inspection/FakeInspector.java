@@ -2,6 +2,7 @@ package io.epmesh.doctor.inspection;
 
 import io.epmesh.addon.relay.api.CableEntry;
 import io.epmesh.addon.relay.rules.RuleEntry;
+import io.epmesh.api.Samples;
 import io.epmesh.api.config.NodePorts;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.epmd.client.EpmdResult;
@@ -58,7 +59,7 @@ public final class FakeInspector implements Inspector {
     /// The peer's routes that do not lead to the address in the node's entry.
     public final Map<String, InetSocketAddress> routes = new HashMap<>();
 
-    public Readiness readiness = new Readiness(true, List.of(), false, 0);
+    public Readiness readiness = Samples.readiness(true, false);
 
     public static InetSocketAddress at(String address, int port) {
         return new InetSocketAddress(InetAddress.ofLiteral(address), port);

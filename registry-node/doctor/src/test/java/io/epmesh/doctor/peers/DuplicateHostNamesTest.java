@@ -49,6 +49,8 @@ class DuplicateHostNamesTest {
                 0,
                 Optional.empty(),
                 false,
-                0);
+                0,
+                List.of(),
+                List.of());
     }
 }

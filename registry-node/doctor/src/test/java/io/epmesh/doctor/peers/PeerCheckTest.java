@@ -184,6 +184,8 @@ final class PeerCheckTest {
                 0,
                 Optional.of(Duration.ZERO),
                 host.equals("h1"),
-                0);
+                0,
+                List.of(),
+                List.of());
     }
 }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.addon.relay.FakeRelayMesh;
 import io.epmesh.api.Samples;
-import io.epmesh.api.report.Readiness;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -72,7 +71,7 @@ class MetricsPortTest {
 
     @Test
     void readyzWithMesh_is503WhileTheHostIsNew() throws IOException {
-        mesh.readiness = _ -> new Readiness(true, List.of(), false, 0).onNewHost();
+        mesh.readiness = _ -> Samples.onNewHost(Samples.readiness(true, false));
         assertThat(ask("GET /readyz?mesh", "127.0.0.1")).startsWith("HTTP/1.1 503");
         assertThat(ask("GET /readyz", "127.0.0.1")).startsWith("HTTP/1.1 200");
     }

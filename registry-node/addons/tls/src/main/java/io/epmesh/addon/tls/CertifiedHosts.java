@@ -32,7 +32,7 @@ record CertifiedHosts(List<String> all) {
                                 Stream.concat(
                                                 configuration.host().advertise().stream(),
                                                 addresses.stream())
-                                        .map(it -> it.getHostAddress().replaceFirst("%.*", "")))
+                                        .map(Addresses::unscoped))
                         .flatMap(hosts -> hosts));
     }
 

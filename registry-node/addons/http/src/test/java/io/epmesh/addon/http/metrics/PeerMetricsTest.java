@@ -7,7 +7,6 @@ import io.epmesh.addon.dns.DnsStatistics;
 import io.epmesh.addon.relay.MeshRules;
 import io.epmesh.api.Samples;
 import io.epmesh.api.report.DivergenceTimes;
-import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Status;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.epmd.admission.EpmdStatistics;
@@ -64,7 +63,7 @@ class PeerMetricsTest {
                         "epmesh_converged 1\n",
                         "epmesh_mesh_info{mesh=\"staging\"} 1\n");
 
-        mesh.readiness = _ -> new Readiness(false, List.of(), false, 0);
+        mesh.readiness = _ -> Samples.readiness(false, false);
         assertThat(scrape()).contains("epmesh_joined 0\n", "epmesh_converged 0\n");
     }
 
