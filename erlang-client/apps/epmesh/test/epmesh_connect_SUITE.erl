@@ -15,6 +15,7 @@ all() ->
         start_frozenNodes_connectsTheOthers,
         start_tlsAndLongNames_connects,
         start_peerHasNotJoined_waitsAndSaysSo,
+        start_epmdHoldsThePortAndAWaitIsSet_waitsForThePeer,
         application_restartedUnderDistribution_registersAgain,
         application_stoppedUnderDistribution_nodeStaysInTheMesh,
         application_stoppedInTheWaitForThePeer_stops,
@@ -92,6 +93,28 @@ start_peerHasNotJoined_waitsAndSaysSo(Config) ->
     {Micros, {ok, _}} = timer:tc(fun() -> auto_connect(A, true) end),
     ?assert(Micros >= 1000000),
     ?assertEqual(1, logged(A, "starts without the nodes of other hosts")).
+
+%% erl launches Erlang's epmd if the peer is stopped. A node that booted then would start Mnesia
+%% without the rest of its cluster.
+start_epmdHoldsThePortAndAWaitIsSet_waitsForThePeer(Shared) ->
+    Config = with_unused_port(Shared),
+    Epmd = epmesh_world:c_epmd(?config(port, Config)),
+    A = start(Config, a, #{env => [{"EPMESH_WAIT_SECONDS", "600"}]}),
+    until(fun() -> maps:get(link, call(A, {epmesh, info, []})) =:= {down, plain_epmd} end),
+    Child = #{id => epmesh_autoconnect, start => {epmesh_autoconnect, start, ["b@*"]}},
+    {ok, Restarter} = Started = call(A, {supervisor, start_child, [epmesh_sup, Child]}),
+    %% The server answers once it has decided whether to wait.
+    _ = call(A, {sys, get_state, [call(A, {epmesh_restarter, server, [Restarter]}), ?HANG]}),
+    Test = self(),
+    _ = spawn_link(fun() ->
+        Started = call(A, {epmesh_autoconnect, await, [Started]}),
+        Test ! {started, call(A, {epmesh_session, has_joined, []})}
+    end),
+    epmesh_world:stop_epmd(Epmd),
+    _ = epmesh_world:peer(?config(priv_dir, Config), ?config(port, Config)),
+    receive
+        {started, HasJoined} -> ?assert(HasJoined)
+    end.
 
 application_restartedUnderDistribution_registersAgain(Config) ->
     A = start(Config, undefined, #{env => [{"EPMESH_AUTO_CONNECT", "typo, b@*"}]}),

@@ -141,7 +141,7 @@ await_peer(State) ->
 poll_peer(Deadline, State) ->
     case now_ms() < Deadline of
         true ->
-            ok = epmesh_session:retry(),
+            ok = retry_session(),
             %% Even a positive result is delayed, so that the names from a peer that has just joined
             %% the mesh have time to arrive.
             _ = erlang:send_after(ms(poll), self(), {polled, is_ready(), Deadline}),
@@ -151,21 +151,38 @@ poll_peer(Deadline, State) ->
             begin_attempts(State)
     end.
 
-%% Whether startup can stop waiting. If Erlang's own epmd holds the host's port, no peer is about to
-%% start. A container keeps waiting, because a port that the container engine forwards looks like
-%% that epmd until the peer listens.
+%% Erlang's epmd logs each attempt. The session notices by itself when a peer replaces that epmd.
+retry_session() ->
+    case is_at_local_epmd() of
+        true -> ok;
+        false -> epmesh_session:retry()
+    end.
+
+%% Whether startup can stop waiting. If Erlang's own epmd holds the host's port, the host may have
+%% no peer at all. But erl also launches that epmd while the peer is stopped, so a wait that the
+%% user has set still applies.
 is_ready() ->
-    case {epmesh_session:has_joined(), epmesh_session:info()} of
+    case {epmesh_session:has_joined(), wait_seconds()} of
         {true, _} -> epmesh_name_status:belongs();
-        {false, #{outage := plain_epmd}} -> epmesh_situation:peer() =/= remote;
-        {false, _} -> false
+        {false, {default, _}} -> is_at_local_epmd();
+        {false, _SetByUser} -> false
+    end.
+
+%% In a container, a port that the container engine forwards looks like that epmd until the peer
+%% listens.
+is_at_local_epmd() ->
+    case epmesh_session:info() of
+        #{outage := plain_epmd} -> epmesh_situation:peer() =/= remote;
+        _ -> false
     end.
 
 wait_seconds() ->
-    case os:getenv("EPMESH_WAIT_SECONDS", "") of
-        "" ->
-            seconds("wait_seconds", application:get_env(epmesh, wait_seconds, ?WAIT_SECONDS));
-        Text ->
+    case {os:getenv("EPMESH_WAIT_SECONDS", ""), application:get_env(epmesh, wait_seconds)} of
+        {"", undefined} ->
+            {default, ?WAIT_SECONDS};
+        {"", {ok, Given}} ->
+            seconds("wait_seconds", Given);
+        {Text, _} ->
             case string:to_integer(Text) of
                 {Number, ""} -> seconds("EPMESH_WAIT_SECONDS", Number);
                 _ -> seconds("EPMESH_WAIT_SECONDS", Text)
@@ -175,12 +192,12 @@ wait_seconds() ->
 seconds(_Setting, N) when is_integer(N), N >= 0, N =< ?MAX_WAIT_SECONDS -> {valid, N};
 seconds(Setting, Given) -> {{invalid, Setting, Given}, ?WAIT_SECONDS}.
 
-report_setting(valid) ->
-    ok;
 report_setting({invalid, Setting, Given}) ->
     logger:error("epmesh: ~s: ~0tp (expected: 0..~b). This start waits up to ~b s.", [
         Setting, Given, ?MAX_WAIT_SECONDS, ?WAIT_SECONDS
-    ]).
+    ]);
+report_setting(_ValidOrDefault) ->
+    ok.
 
 %% Warns if the peer answers but has not joined the mesh. report_link/2 and epmesh_name_status log
 %% the other reasons for which the wait can time out.
