@@ -265,15 +265,16 @@ report(_, {refused, Code, Text}, _Node) ->
     ).
 
 %% A host that advertises only IPv6 lists its nodes there, whatever they listen on.
-report_family(#{family := inet, node := Node}, {ok, #{address := Listed} = Entry}) ->
-    Addresses = [Listed | maps:get(other_addresses, Entry, [])],
-    IsIpv6 = fun(Address) -> is_tuple(Address) andalso tuple_size(Address) =:= 8 end,
+report_family(#{family := inet, node := Node}, {ok, #{address := Listed, peer := Peer}}) when
+    tuple_size(Listed) =:= 8
+->
     IsLocal = epmesh_text:means_loopback(lists:last(binary:split(Node, <<"@">>))),
-    case lists:all(IsIpv6, Addresses) andalso not IsLocal of
+    case not IsLocal andalso advertises_only_ipv6(epmesh_directory:peer(Peer)) of
         true ->
             logger:warning(
-                "epmesh: ~ts listens only on IPv4, but its host advertises only IPv6, so other "
-                "hosts cannot connect to it. Start it with \"epmesh env --client --ipv6\".",
+                "epmesh: ~ts listens only on IPv4, but its host advertises only IPv6. Other hosts "
+                "can connect to it directly only if its host name resolves to IPv4 for them. "
+                "Otherwise start it with \"epmesh env --client --ipv6\".",
                 [Node]
             );
         false ->
@@ -281,6 +282,11 @@ report_family(#{family := inet, node := Node}, {ok, #{address := Listed} = Entry
     end;
 report_family(_Listener, _Entry) ->
     ok.
+
+advertises_only_ipv6({ok, #{advertise := Literals}}) ->
+    lists:all(fun(Literal) -> binary:match(Literal, <<":">>) =/= nomatch end, Literals);
+advertises_only_ipv6(error) ->
+    false.
 
 report_unreachable(Node) ->
     Interface = application:get_env(kernel, inet_dist_use_interface, any),
