@@ -160,8 +160,9 @@ public record PeerCheck(Configuration configuration, Inspector inspector, CheckR
                             "port %d of %s cannot be reached"
                                     .formatted(
                                             gossip.getPort(), gossip.getAddress().getHostAddress()),
-                            "start the peer there with the same key-file, or open its gossip port to this host; if that host has"
-                                    + " several addresses, give it the same join, or set its gossip-address");
+                            "start the peer there with the same key-file, or open its gossip port"
+                                    + " to this host; if that host has several addresses, give it"
+                                    + " the same join, or set its gossip-address");
         }
     }
 
