@@ -77,7 +77,7 @@ public final class EnvCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException, ConfigurationException {
+    public int run() throws IOException {
         int exit = ExitCode.BUG;
         try {
             exit = tryToPrint();
@@ -92,15 +92,21 @@ public final class EnvCommand implements Command {
         }
     }
 
-    private int tryToPrint() throws IOException, ConfigurationException {
-        // A node may start before its peer. Then the configuration says where the peer will be.
-        HostFacts host = HostFacts.read(environment());
-        Optional<Sources> ofPeer = peer.sourcesOfSupportedPeer();
-        Sources sources =
-                ofPeer.isPresent()
-                        ? asSeenHere(ofPeer.get(), host)
-                        : PortBase.withSaved(peer.sources(), host);
-        return print(Configuration.of(sources, host), host);
+    private int tryToPrint() throws IOException {
+        try {
+            // A node may start before its peer. Then the configuration says where the peer will be.
+            HostFacts host = HostFacts.read(environment());
+            Optional<Sources> ofPeer = peer.sourcesOfSupportedPeer();
+            Sources sources =
+                    ofPeer.isPresent()
+                            ? asSeenHere(ofPeer.get(), host)
+                            : PortBase.withSaved(peer.sources(), host);
+            return print(Configuration.of(sources, host), host);
+        } catch (ConfigurationException e) {
+            // Reported here, so that the reason comes before the flags that stop the nodes.
+            peer.terminal().error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        }
     }
 
     /// Adjusts the running peer's `data-dir` to the path that this process sees. A container may
