@@ -130,17 +130,20 @@ entry(Node) ->
         Listed -> {ok, Listed}
     end.
 
-%% A mapping says where its node is, whatever the node's name is.
-on_loopback(Node, {_, {Address, Port, Version}, Record}, Family) ->
-    case {loopback_host(Node), epmesh_this_host:is_loopback(Address)} of
-        {{ok, Host}, false} ->
-            case epmesh_entry_codec:node_info(Record) of
-                #{source := mapping} -> {error, not_loopback};
-                _ -> reach({Host, Port, Version}, Family)
-            end;
-        _ ->
-            {error, not_loopback}
+on_loopback(Node, {_, {Address, _, _}, _} = Listed, Family) ->
+    case epmesh_this_host:is_loopback(Address) of
+        true -> {error, not_loopback};
+        false -> at_loopback_host(loopback_host(Node), Listed, Family)
     end.
+
+%% A mapping says where its node is, whatever the node's name is.
+at_loopback_host({ok, Host}, {_, {_, Port, Version}, Record}, Family) ->
+    case epmesh_entry_codec:node_info(Record) of
+        #{source := mapping} -> {error, not_loopback};
+        _ -> reach({Host, Port, Version}, Family)
+    end;
+at_loopback_host(error, _Listed, _Family) ->
+    {error, not_loopback}.
 
 %% The address to dial.
 
