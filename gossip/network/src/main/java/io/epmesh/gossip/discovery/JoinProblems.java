@@ -127,7 +127,12 @@ public final class JoinProblems {
         otherKeys.put(host, Addresses.text(host));
     }
 
-    /// The hosts that have used another key in the last minute.
+    /// Records that `host` and this peer have accepted each other's keys.
+    public void keyAccepted(InetAddress host) {
+        otherKeys.invalidate(host);
+    }
+
+    /// The hosts that have used another key in the last minute, and no accepted key since then.
     List<String> otherKeys() {
         return otherKeys.asMap().values().stream().sorted().toList();
     }

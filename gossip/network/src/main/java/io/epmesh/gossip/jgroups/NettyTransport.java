@@ -279,5 +279,10 @@ final class NettyTransport extends TP implements AutoCloseable {
         public void otherKey(InetAddress host) {
             problems.otherKey(host);
         }
+
+        @Override
+        public void keyAccepted(InetAddress host) {
+            problems.keyAccepted(host);
+        }
     }
 }

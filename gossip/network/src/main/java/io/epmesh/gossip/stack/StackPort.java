@@ -67,6 +67,7 @@ final class StackPort extends ServerSocket {
     private void admit(StackSocket caller) {
         try {
             caller.secure(StackSocket.Side.CALLED);
+            sockets.admitted(caller.getInetAddress());
             if (!pending.remove(caller) || !authenticated.offer(Optional.of(caller))) {
                 caller.close();
             }

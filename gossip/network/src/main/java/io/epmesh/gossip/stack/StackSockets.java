@@ -109,6 +109,7 @@ final class StackSockets implements AutoCloseable {
     void answered(InetSocketAddress dialled, StackSocket socket) {
         answered.add(socket);
         problems.answered(dialled);
+        problems.keyAccepted(dialled.getAddress());
     }
 
     void failed(InetSocketAddress dialled, DialFailure.Step step, IOException cause) {
@@ -121,6 +122,10 @@ final class StackSockets implements AutoCloseable {
         if (step == DialFailure.Step.CONNECT || failure.step() == DialFailure.Step.KEY) {
             onUnreachable.accept(dialled);
         }
+    }
+
+    void admitted(InetAddress caller) {
+        problems.keyAccepted(caller);
     }
 
     void rejected(InetAddress caller, IOException cause) {

@@ -296,6 +296,9 @@ final class Connections implements Connection.Owner {
     public void helloReceived(Connection connection) {
         pendingHellos.remove(connection.channel());
         twoWay.receivedOn(connection);
+        if (connection.channel().remoteAddress() instanceof InetSocketAddress remote) {
+            listener.keyAccepted(remote.getAddress());
+        }
         if (connection.dialled != null) {
             listener.answered(connection.dialled);
         } else if (connection.other().filter(it -> !it.peer().equals(hello.peer())).isPresent()

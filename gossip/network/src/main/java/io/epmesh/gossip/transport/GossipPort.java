@@ -93,6 +93,9 @@ public final class GossipPort implements AutoCloseable {
 
         /// A connection to or from `host` failed, because the host has a different mesh key.
         void otherKey(InetAddress host);
+
+        /// A hello has arrived on a connection to or from `host`, so the keys are accepted.
+        void keyAccepted(InetAddress host);
     }
 
     private final IoThread loop;

@@ -3,6 +3,7 @@ package io.epmesh.gossip.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.base.Waits;
 import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.transport.KeyFile;
 import io.epmesh.gossip.transport.KeySource;
@@ -190,6 +191,23 @@ class MeshKeyTest {
             fresh.awaitReceived("hello", () -> one.send(fresh.id, "hello"));
             // The peer with the old key dials again only after it has lost its connection.
             old.await("refusal of the new key", _ -> old.network.refused() > 0);
+        }
+    }
+
+    @Test
+    void otherKey_replacedByTheRightOne_isNoLongerReported() throws Exception {
+        Path file = write("file", Files.readString(second));
+        try (TestPeer one = peer(1, first);
+                TestPeer two = peer(2, file, one.address())) {
+            Waits.await().until(() -> !one.network.report().otherKeys().isEmpty());
+            Waits.await().until(() -> !two.network.report().otherKeys().isEmpty());
+
+            Files.writeString(file, Files.readString(first));
+            one.awaitMembers(2);
+            two.awaitMembers(2);
+
+            assertThat(one.network.report().otherKeys()).isEmpty();
+            assertThat(two.network.report().otherKeys()).isEmpty();
         }
     }
 

@@ -151,6 +151,22 @@ class JGroupsStackNetworkTest {
     }
 
     @Test
+    void otherKey_replacedByTheRightOne_isNoLongerReported() throws Exception {
+        Path other = newKey("other");
+        StackPeer first = start("tcp", key, seed);
+        StackPeer second = start("tcp", other, TestPorts.reserve());
+        Waits.await().until(() -> !first.network.report().otherKeys().isEmpty());
+        Waits.await().until(() -> !second.network.report().otherKeys().isEmpty());
+
+        Files.writeString(other, Files.readString(key));
+        first.awaitView(2);
+        second.awaitView(2);
+
+        assertThat(first.network.report().otherKeys()).isEmpty();
+        assertThat(second.network.report().otherKeys()).isEmpty();
+    }
+
+    @Test
     void key_isReplacedOnOnePeer_openConnectionsEndUntilTheOtherHasIt() throws Exception {
         Path copy = Files.copy(key, directory.resolve("copy"));
         StackPeer first = start("tcp", key, seed);

@@ -84,4 +84,7 @@ final class PortEvents implements GossipPort.Listener {
 
     @Override
     public void otherKey(InetAddress host) {}
+
+    @Override
+    public void keyAccepted(InetAddress host) {}
 }
