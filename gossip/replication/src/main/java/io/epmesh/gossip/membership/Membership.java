@@ -281,6 +281,9 @@ public final class Membership {
 
     /// Requests a peer's digest, without a timeout.
     public void requestDigest(PeerId id, long now) {
+        if (neighbours.all().contains(id)) {
+            roundTrips.neighbourProbed(id);
+        }
         requestDigest(id, roundTrips.toReport(id), now);
     }
 

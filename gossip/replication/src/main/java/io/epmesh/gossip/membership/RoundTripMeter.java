@@ -131,6 +131,12 @@ public final class RoundTripMeter {
         }
     }
 
+    /// Records that a neighbour is sent a probe. The estimate in that probe replaces any report
+    /// from [#informNext], so that report needs no withdrawal.
+    void neighbourProbed(PeerId neighbour) {
+        informed.remove(neighbour);
+    }
+
     private boolean isMeasuredFast(PeerId member) {
         return links.containsKey(member) && !slow.containsKey(member);
     }

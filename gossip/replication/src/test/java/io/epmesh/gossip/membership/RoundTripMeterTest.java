@@ -109,6 +109,21 @@ class RoundTripMeterTest extends MembershipFixture {
     }
 
     @Test
+    void informedMember_becomesANeighbourAndIsProbed_getsNoSeparateWithdrawal() {
+        PeerId distant = grow();
+        membership.neighbours().all().forEach(this::slowDown);
+        assertThat(reportsTo(distant)).containsExactly(SECOND);
+        exchange(membership.neighbours().all().iterator().next(), 1);
+        membership.neighbours().setDependent(distant, true);
+
+        membership.probe(distant, now);
+        run(0);
+
+        assertThat(reportedTo(distant)).isEqualTo(RoundTrip.FAST);
+        assertThat(reportsTo(distant)).isEmpty();
+    }
+
+    @Test
     void oneNeighbourIsFast_noOtherMemberIsTold() {
         PeerId distant = grow();
         membership.neighbours().all().forEach(this::slowDown);
