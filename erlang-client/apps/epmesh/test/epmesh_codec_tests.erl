@@ -168,13 +168,12 @@ otherAddresses_areRead_test() ->
 hasOtherAddresses_agreesWithTheDecodedRecord_test() ->
     {_, _, {found, WithOthers}} = decoded("answer-lookup-other-addresses"),
     {_, _, {part, _, Names}} = decoded("answer-names"),
-    {_, _, {part, _, Previous}} = decoded("previous/answer-names"),
     [
         ?assertEqual(
             is_map_key(other_addresses, epmesh_entry_codec:node_info(Record)),
             epmesh_entry_codec:has_other_addresses(Record)
         )
-     || {_, _, Record} <- [WithOthers | Names ++ Previous]
+     || {_, _, Record} <- [WithOthers | Names]
     ].
 
 resolvedHost_isRead_test() ->
@@ -361,23 +360,9 @@ longerBody_isRead_test_() ->
         File =/= "answer-connect"
     ].
 
-%% A route may end after its port, and the answer to a connect request before its outcome.
-required_bytes(<<180, _Number:32, 1, Size:16, _/binary>>) -> 10 + Size;
+%% The answer to a connect request may end before its outcome.
 required_bytes(<<181, _/binary>>) -> 5;
 required_bytes(Frame) -> byte_size(Frame).
-
-answerOfThePreviousRelease_isReadAsOurs_test_() ->
-    [
-        {Name, ?_assertEqual(decoded(Name), decoded("previous/" ++ Name))}
-     || Name <- ["answer-" ++ It || It <- ["peers", "route", "cables"]]
-    ].
-
-namesOfThePreviousRelease_areReadAsOurs_test() ->
-    Entries = fun(File) ->
-        {_, _, {part, _, [_, _] = Records}} = decoded(File),
-        [epmesh_entry_codec:node_info(Record) || {_, _, Record} <- Records]
-    end,
-    ?assertEqual(Entries("answer-names"), Entries("previous/answer-names")).
 
 value_outOfRange_isMalformed_test() ->
     <<Before:9/binary, _Present, Rest/binary>> = golden("answer-lookup"),

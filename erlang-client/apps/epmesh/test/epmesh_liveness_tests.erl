@@ -48,7 +48,7 @@ no_entry() ->
 cache(Generation) ->
     Record =
         <<3:16, ?NODE/binary, 0, 8:16, "10.0.0.1", 4000:16, 77, 0, 0, 1, 1:16, "p", 1,
-            ?CREATION:32, 0:64, 6:16, 5:16, 0, 0>>,
+            ?CREATION:32, 0:64, 6:16, 5:16, 0, 0, 1, 0:16, 0, 0:32>>,
     up = epmesh_names:put({?NODE, {{10, 0, 0, 1}, 4000, 6}, Record}, Generation).
 
 %% Returns the node's status, and the number of requests that the check made.

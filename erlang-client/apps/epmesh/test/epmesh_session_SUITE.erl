@@ -387,7 +387,7 @@ record(Name, Source) ->
     Fields =
         <<
             (byte_size(Name)):16, Name/binary, 0, 8:16, "10.0.0.1", 4000:16, 77, Source, 0, 0, 0,
-            0:64, 6:16, 5:16, 0, 0
+            0:64, 6:16, 5:16, 0, 0, 1, 0:16, 0, 0:32
         >>,
     <<(byte_size(Fields)):32, Fields/binary>>.
 

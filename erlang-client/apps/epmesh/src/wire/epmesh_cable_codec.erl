@@ -6,7 +6,7 @@
 -export_type([request/0, outcome/0]).
 
 -import(epmesh_fields, [record/1, string_field/1, optional_field/2, list/2, choice/2, bool/1]).
--import(epmesh_fields, [u32/1, i64/1, string/1, optional/2]).
+-import(epmesh_fields, [u8/1, u32/1, i64/1, string/1, optional/2]).
 
 -type request() ::
     cables
@@ -129,7 +129,9 @@ row(cable, Record) ->
     {Age, R7} = i64(R6),
     {BytesTo, R8} = i64(R7),
     {BytesFrom, R9} = i64(R8),
-    {cable, (cable_limits(R9))#{
+    {_Resumable, R10} = bool(R9),
+    {_Obstacle, R11} = u8(R10),
+    {cable, (limits(R11, bandwidth_to_target, bandwidth_to_source))#{
         relay => Relay,
         source => Source,
         target => Target,
@@ -148,17 +150,11 @@ rule_fields(Bytes) ->
     {Id, Rest} = string_field(Bytes),
     (limits(Rest, bandwidth_low_to_high, bandwidth_high_to_low))#{rule => Id}.
 
-%% COMPAT(0.9.0): it may leave out the last fields of a cable, and the limits of a rule.
-cable_limits(<<_Resumable, _Obstacle, Rest/bits>>) ->
-    limits(Rest, bandwidth_to_target, bandwidth_to_source);
-cable_limits(_) ->
-    #{}.
-
 %% A direction without a bandwidth limit has no key.
-limits(<<One:32, Other:32, _/bits>>, OneKey, OtherKey) ->
-    maps:filter(fun(_, Limit) -> Limit > 0 end, #{OneKey => One, OtherKey => Other});
-limits(_, _OneKey, _OtherKey) ->
-    #{}.
+limits(Bytes, OneKey, OtherKey) ->
+    {One, Rest} = u32(Bytes),
+    {Other, _} = u32(Rest),
+    maps:filter(fun(_, Limit) -> Limit > 0 end, #{OneKey => One, OtherKey => Other}).
 
 effect(Bytes) ->
     {Code, R1} = choice(Bytes, [open, slow, stall, reset]),

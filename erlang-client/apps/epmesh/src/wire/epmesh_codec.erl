@@ -419,10 +419,8 @@ answer(40, Body) ->
     {registered, Creation, binary:copy(Resume)};
 answer(Type, Body) when Type =:= 52; Type =:= 57 ->
     case optional_field(Body, fun route/1) of
-        {{_, _} = Route, <<1, _/bits>>} -> {stream_route, Route};
-        {{_, _} = Route, <<0, 1, _/bits>>} -> {outage, relay, Route};
-        {{_, _} = Route, <<0, 2, _/bits>>} -> {outage, direct, Route};
-        {Route, _} -> {route, Route}
+        {undefined, _} -> {route, undefined};
+        {Answer, _} -> Answer
     end;
 answer(53, Body) when Body =/= <<>> ->
     {Outcome, _} = choice(Body, [plain, stream, ended, later]),
@@ -446,7 +444,13 @@ addresses(Bytes) ->
 route(Bytes) ->
     {Address, B1} = string_field(Bytes),
     {Port, B2} = u16(B1),
-    {{epmesh_entry_codec:address(Address), Port}, B2}.
+    {TakesStreams, B3} = bool(B2),
+    {Outage, Rest} = choice(B3, [none, relay, direct]),
+    {route(TakesStreams, Outage, {epmesh_entry_codec:address(Address), Port}), Rest}.
+
+route(true, _Outage, Endpoint) -> {stream_route, Endpoint};
+route(false, none, Endpoint) -> {route, Endpoint};
+route(false, Outage, Endpoint) -> {outage, Outage, Endpoint}.
 
 code(1) -> malformed;
 code(2) -> unknown_type;

@@ -40,10 +40,9 @@ local_endpoint({Node, {_, Port, Version}, Record} = Listed, Peer) ->
 %% would take as long as the rest of a lookup, so this only skips the fields of node_fields/1.
 -spec has_other_addresses(epmesh_codec:raw()) -> boolean().
 has_other_addresses(<<N:16, _Node:N/binary, _HostIs, A:16, _Address:A/binary, _:40, Rest/bits>>) ->
-    case skip_creation(skip_peer(Rest)) of
-        <<_:14/binary, _MayAsk, L:16, _Local:L/binary, _Explicit, Count:32, _/bits>> -> Count > 0;
-        _ -> false
-    end.
+    <<_:14/binary, _MayAsk, L:16, _Local:L/binary, _Explicit, Count:32, _/bits>> =
+        skip_creation(skip_peer(Rest)),
+    Count > 0.
 
 skip_peer(<<0, Rest/bits>>) -> Rest;
 skip_peer(<<1, Size:16, _:Size/binary, Rest/bits>>) -> Rest.
@@ -66,6 +65,10 @@ node_fields(Record) ->
     {_Lowest, R12} = u16(R11),
     {_Protocol, R13} = u8(R12),
     {Rank, R14} = choice(R13, [sole, winner, loser]),
+    {MayAsk, R15} = bool(R14),
+    {Local, R16} = string_field(R15),
+    {IsExplicit, R17} = bool(R16),
+    {Others, _} = list(R17, fun epmesh_fields:string_field/1),
     Info = #{
         node => Node,
         address => address(Address),
@@ -79,29 +82,18 @@ node_fields(Record) ->
         creation => Creation,
         since => Since,
         conflicting => Rank =/= sole,
-        may_ask => may_ask(R14, Type)
+        may_ask => MayAsk
     },
-    case local_address(R14) of
-        {Local, <<1, R15/bits>>} -> {other_addresses(R15, Info#{explicit_host => true}), Local};
-        {Local, <<_, R15/bits>>} -> {other_addresses(R15, Info), Local};
-        {Local, <<>>} -> {Info, Local}
-    end.
+    {other_addresses(Others, explicit_host(IsExplicit, Info)), Local}.
 
-other_addresses(<<>>, Info) ->
-    Info;
-other_addresses(Fields, Info) ->
-    {Texts, _} = list(Fields, fun epmesh_fields:string_field/1),
+explicit_host(true, Info) -> Info#{explicit_host => true};
+explicit_host(false, Info) -> Info.
+
+other_addresses(Texts, Info) ->
     case [Address || Address <- lists:map(fun address/1, Texts), is_tuple(Address)] of
         [] -> Info;
         Addresses -> Info#{other_addresses => Addresses}
     end.
-
-%% COMPAT(0.9.0): it may end a node's record before each of these fields.
-local_address(<<_MayAsk, Fields/bits>>) when Fields =/= <<>> -> string_field(Fields);
-local_address(_Absent) -> {<<>>, <<>>}.
-
-may_ask(<<Flag, _/bits>>, _Type) -> Flag =/= 0;
-may_ask(<<>>, Type) -> Type =:= ?NORMAL.
 
 %% The handshake version to start with: nodes before OTP 23 only speak 5.
 version(Highest) when Highest >= 6 -> 6;
@@ -126,9 +118,9 @@ peer(Bytes) ->
     {_LastHeard, R10} = optional_field(R9, fun epmesh_fields:i64/1),
     {Self, R11} = bool(R10),
     Peer = #{id => Id, hosts => Hosts, advertise => Advertise, state => State, self => Self},
-    case R11 of
-        <<RelayPort:16, _/bits>> when RelayPort > 0 -> {Peer#{has_relay => true}, Rest};
-        _ -> {Peer, Rest}
+    case u16(R11) of
+        {0, _} -> {Peer, Rest};
+        {_RelayPort, _} -> {Peer#{has_relay => true}, Rest}
     end.
 
 -spec mapping(binary()) -> {epmesh_codec:mapping(), Rest :: binary()}.

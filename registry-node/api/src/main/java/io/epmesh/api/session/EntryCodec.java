@@ -120,17 +120,12 @@ final class EntryCodec {
     }
 
     private static NodeEntry nodeFields(FieldReader f) {
-        FullName node = FullName.parse(f.string("node"));
-        NodeEntry.HostIs hostIs = f.choice("hostIs", HOST_IS);
-        String address = f.string("address");
-        int port = f.u16("port");
-        NodeEntry.Type type = type(f);
         return new NodeEntry(
-                node,
-                hostIs,
-                address,
-                port,
-                type,
+                FullName.parse(f.string("node")),
+                f.choice("hostIs", HOST_IS),
+                f.string("address"),
+                f.u16("port"),
+                type(f),
                 f.choice("source", SOURCES),
                 f.choice("state", STATES),
                 f.optional("peer", g -> g.string("peer")),
@@ -141,12 +136,10 @@ final class EntryCodec {
                 new NodeEntry.Protocol(
                         f.u16("highestVersion"), f.u16("lowestVersion"), f.u8("protocol")),
                 f.choice("rank", RANKS),
-                // COMPAT(0.9.0): it leaves out the next fields if they have these defaults.
-                f.hasMore() ? f.bool("mayProbe") : type == NodeEntry.Type.NORMAL,
-                Optional.of(f.hasMore() ? f.string("localAddress") : "")
-                        .filter(it -> !it.isEmpty()),
-                f.hasMore() && f.bool("explicitHost"),
-                f.hasMore() ? f.list("otherAddresses", g -> g.string("address")) : List.of());
+                f.bool("mayProbe"),
+                Optional.of(f.string("localAddress")).filter(it -> !it.isEmpty()),
+                f.bool("explicitHost"),
+                f.list("otherAddresses", g -> g.string("address")));
     }
 
     static void peer(FieldWriter out, PeerEntry peer) {
@@ -185,12 +178,9 @@ final class EntryCodec {
                                 (int) f.u32("names"),
                                 f.optional("lastHeard", g -> Duration.ofMillis(g.i64("lastHeard"))),
                                 f.bool("self"),
-                                // COMPAT(0.9.0): it may leave out the next fields.
-                                f.hasMore() ? f.u16("relayPort") : 0,
-                                f.hasMore()
-                                        ? f.list("otherAddresses", g -> g.string("address"))
-                                        : List.of(),
-                                f.hasMore() ? f.list("keys", g -> g.string("key")) : List.of()));
+                                f.u16("relayPort"),
+                                f.list("otherAddresses", g -> g.string("address")),
+                                f.list("keys", g -> g.string("key"))));
     }
 
     static void status(FieldWriter out, Status status) {
@@ -227,8 +217,7 @@ final class EntryCodec {
                 in.list("refused", EntryCodec::refused),
                 in.bool("hostIsNew"),
                 in.list("configurationProblems", EntryCodec::configurationProblem),
-                // COMPAT(0.9.0): it does not send this.
-                in.hasMore() ? (int) in.u32("writerIds") : 0);
+                (int) in.u32("writerIds"));
     }
 
     static void configurationProblem(FieldWriter out, ConfigurationProblem it) {

@@ -266,11 +266,6 @@ class MeshCodecTest extends CallTableTest {
         super(REQUESTS, ANSWERS);
     }
 
-    @Override
-    protected boolean isOlderAnswer(String name, int missing) {
-        return name.equals("readiness") && missing == Integer.BYTES;
-    }
-
     @Test
     void readiness_writerIds_areReadAsWritten() {
         Readiness sent = Samples.withWriterIds(Samples.NOT_JOINED, 40_000);

@@ -127,10 +127,7 @@ public final class CableCalls {
         return new Endpoint(
                 in.string("address"),
                 in.u16("port"),
-                // COMPAT(0.9.0): it may leave out the next fields.
-                in.hasMore() && in.bool("streams"),
-                in.hasMore()
-                        ? in.choice("outage", List.of(Endpoint.Outage.values()))
-                        : Endpoint.Outage.NONE);
+                in.bool("streams"),
+                in.choice("outage", List.of(Endpoint.Outage.values())));
     }
 }

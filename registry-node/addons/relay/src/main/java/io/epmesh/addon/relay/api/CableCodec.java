@@ -165,11 +165,8 @@ final class CableCodec {
                                 Duration.ofMillis(in.i64("age")),
                                 in.i64("bytesToTarget"),
                                 in.i64("bytesToSource"),
-                                // COMPAT(0.9.0): it may leave out the next fields.
-                                in.hasMore() && in.bool("resumable"),
-                                in.hasMore()
-                                        ? NotResumableReason.of(in.u8("obstacle"))
-                                        : NotResumableReason.UNKNOWN)
+                                in.bool("resumable"),
+                                NotResumableReason.of(in.u8("obstacle")))
                         .with(effect -> effect.readLimit(in)));
     }
 }

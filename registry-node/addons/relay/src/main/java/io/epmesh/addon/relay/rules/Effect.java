@@ -63,12 +63,12 @@ public sealed interface Effect extends FieldWriter.Fields {
         out.u32(Bandwidth.encode(one.bandwidth())).u32(Bandwidth.encode(other.bandwidth()));
     }
 
-    /// {@return this effect with the next limit that [#writeLimits] wrote, if the record has one}
+    /// {@return this effect with the next limit that [#writeLimits] wrote}
     ///
     /// @throws MalformedException if the limit is out of range
     default Effect readLimit(FieldReader in) {
         try {
-            return in.hasMore() ? with(Bandwidth.decode(in.u32("bandwidth"))) : this;
+            return with(Bandwidth.decode(in.u32("bandwidth")));
         } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }

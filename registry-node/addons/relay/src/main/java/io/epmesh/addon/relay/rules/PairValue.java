@@ -114,6 +114,9 @@ public record PairValue(
             return new PairValue(lowToHigh, highToLow, lasts, writer);
         }
         Optional<Origin> origin = Optional.of(Origin.read(in));
+        if (!in.hasMore()) {
+            return new PairValue(lowToHigh, highToLow, lasts, writer, origin);
+        }
         return new PairValue(
                 lowToHigh.readLimit(in), highToLow.readLimit(in), lasts, writer, origin);
     }

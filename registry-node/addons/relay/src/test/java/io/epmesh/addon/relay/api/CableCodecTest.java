@@ -101,11 +101,6 @@ class CableCodecTest extends CallTableTest {
         return Request.of(RuleCalls.CUT, new RuleCalls.Cut(SIDES, oneWay, treatment, lasts));
     }
 
-    @Override
-    protected boolean isOlderAnswer(String name, int missing) {
-        return name.equals("route") && missing <= 2;
-    }
-
     @Test
     void answersWithoutARule_golden_bothWays() throws IOException {
         check(
