@@ -130,13 +130,9 @@ final class ListingCodec {
                         Duration.ofNanos(in.readLong()),
                         in.readLong(),
                         in.readLong(),
-                        // COMPAT(0.9.0): it may leave out the next fields, and the limits.
-                        in.isReadable() && in.readBoolean(),
-                        in.isReadable()
-                                ? NotResumableReason.of(in.readUnsignedByte())
-                                : NotResumableReason.UNKNOWN);
-        return cable.with(effect ->
-                in.isReadable() ? effect.with(Bandwidth.decode(in.readUnsignedInt())) : effect);
+                        in.readBoolean(),
+                        NotResumableReason.of(in.readUnsignedByte()));
+        return cable.with(effect -> effect.with(Bandwidth.decode(in.readUnsignedInt())));
     }
 
     private static Treatment treatment(ByteBuf in) {

@@ -43,14 +43,6 @@ class ListingCodecTest {
                     + "00 00 00000000 00000000";
 
     @Test
-    void cableOfThePreviousRelease_lacksItsDefaults_andIsRead() {
-        String hex = ("00 00000036 00000001 0030" + FIELDS).replace(" ", "");
-
-        assertThat(ListingCodec.decode(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex))))
-                .contains(new CableListing(List.of(PLAIN), 1));
-    }
-
-    @Test
     void cable_matchesGoldenBytesAndDecodesOnlyWhenComplete() {
         byte[] bytes = HexFormat.of().parseHex(BYTES.replace(" ", ""));
         ByteBuf out = Unpooled.buffer();
@@ -100,7 +92,7 @@ class ListingCodecTest {
     @Test
     void fieldsOfALaterVersion_areSkipped() {
         String longer =
-                BYTES.replace("00 00000036", "00 00000038").replace("0030", "0032") + "00ff";
+                BYTES.replace("00 00000040", "00 00000042").replace("003a", "003c") + "00ff";
         ByteBuf bytes = Unpooled.wrappedBuffer(HexFormat.of().parseHex(longer.replace(" ", "")));
         assertThat(ListingCodec.decode(bytes)).contains(new CableListing(List.of(PLAIN), 1));
     }
@@ -113,6 +105,7 @@ class ListingCodecTest {
                         "00 00000003 000000",
                         "00 7fffffff 00000000",
                         "00 00000006 00000001 0033",
+                        "00 00000036 00000001 0030" + FIELDS,
                         BYTES.replace("62406832 01", "62406832 03"),
                         BYTES.replace("01" + "00 00 00", "01" + "02 00 00"),
                         BYTES.replace("01" + "00 00 00", "01" + "00 03 00"),
