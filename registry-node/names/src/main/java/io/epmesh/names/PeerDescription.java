@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /// ```
 ///
 /// A text is a 16-bit length and UTF-8. The file `members` keeps descriptions of earlier releases,
-/// which may end before `relayPort` or `flags`.
+/// which may end before `relayPort` or `flags`, or have the unused flags 2 and 8.
 ///
 /// @param epmdPort the port of the peer's EPMD server, 1..65535
 /// @param version the peer's software version
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 /// @param otherAddresses the host's addresses in other networks than that of `advertise`. A node is
 ///   reached at one of them if its host part resolves to it. Empty if the user has chosen a network
 /// @param keys the fingerprints of the keys that it trusts, first the one that it presents. Empty
-///   if it has no key, or is too old to tell
+///   if it has no key, or if an earlier release has saved the description
 public record PeerDescription(
         int epmdPort,
         String version,
@@ -56,9 +56,6 @@ public record PeerDescription(
     private static final int HAS_LISTS = 4;
     private static final int HAS_OTHER_ADDRESSES = 16;
     private static final int HAS_KEYS = 32;
-
-    /// COMPAT(0.9.0): without these flags, its commands report this peer's relay as too old.
-    private static final int RELAY_IS_CURRENT = 2 | 8;
 
     public PeerDescription {
         hosts = List.copyOf(hosts);
@@ -133,7 +130,7 @@ public record PeerDescription(
         FieldWriter out = new FieldWriter().u16(epmdPort).string(version).string(gossipAddress);
         write(out, hosts);
         write(out, advertise);
-        int flags = (asksNodes ? 0 : DO_NOT_ASK) | RELAY_IS_CURRENT | lists;
+        int flags = (asksNodes ? 0 : DO_NOT_ASK) | lists;
         out.u16(relayPort).u8(flags);
         if ((lists & HAS_LISTS) != 0) {
             write(out, addresses);

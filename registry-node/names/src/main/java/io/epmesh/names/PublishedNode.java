@@ -24,7 +24,7 @@ import java.util.Set;
 /// | port 16 | nodeType 8 | protocol 8 | highestVersion 16 | lowestVersion 16 | creation 64 |
 /// | since, ms since 1970, 64 | flags 8: the bits of Flag |
 /// | host: length 16, UTF-8 | address: the same, empty for the peer's own |
-/// | Extra: length 16, bytes | local address: as the host; may be absent or empty |
+/// | Extra: length 16, bytes | local address: as the host; may be empty |
 /// ```
 ///
 /// @param name the short name, or the full name if the short name is a duplicate
@@ -224,8 +224,7 @@ public record PublishedNode(
         String host = in.string("host");
         Optional<String> address = unlessEmpty(in.string("address"));
         EpmdFields epmd = new EpmdFields(port, nodeType, versions, in.bytes("Extra"));
-        // COMPAT(0.9.0): it leaves out an empty address.
-        Optional<String> local = unlessEmpty(in.hasMore() ? in.string("localAddress") : "");
+        Optional<String> local = unlessEmpty(in.string("localAddress"));
         NodeAddresses addresses = new NodeAddresses(address, local);
         return new PublishedNode(name, host, addresses, epmd, creation, since, flags);
     }

@@ -51,7 +51,7 @@ class ValueLayoutTest extends LayoutTableTest {
     void description_keys_areAppendedLast() {
         PeerDescription more = PEER.toBuilder().keys(List.of("ab")).build();
 
-        assertThat(more.encode()).hasToString(withoutEnd(PEER.encode(), 1) + "2a" + "000100026162");
+        assertThat(more.encode()).hasToString(withoutEnd(PEER.encode(), 1) + "20" + "000100026162");
         assertThat(PeerDescription.decode(more.encode())).hasValue(more);
     }
 
@@ -66,7 +66,7 @@ class ValueLayoutTest extends LayoutTableTest {
         assertThat(more.encode())
                 .hasToString(
                         withoutEnd(PEER.encode(), 1)
-                                + "0e"
+                                + "04"
                                 + "000100033a3a32"
                                 + "00000001"
                                 + MeshState.id(2));
@@ -80,7 +80,7 @@ class ValueLayoutTest extends LayoutTableTest {
         PeerDescription more = PEER.toBuilder().otherAddresses(List.of("::2")).build();
 
         assertThat(more.encode())
-                .hasToString(withoutEnd(PEER.encode(), 1) + "1a" + "000100033a3a32");
+                .hasToString(withoutEnd(PEER.encode(), 1) + "10" + "000100033a3a32");
         assertThat(PeerDescription.decode(more.encode())).hasValue(more);
     }
 
@@ -88,8 +88,15 @@ class ValueLayoutTest extends LayoutTableTest {
     void description_askNodesOff_setsAFlag() {
         PeerDescription off = PEER.toBuilder().asksNodes(false).build();
 
-        assertThat(off.encode()).hasToString(withoutEnd(PEER.encode(), 1) + "0b");
+        assertThat(off.encode()).hasToString(withoutEnd(PEER.encode(), 1) + "01");
         assertThat(PeerDescription.decode(off.encode())).contains(off);
+    }
+
+    @Test
+    void description_unusedFlagsOfEarlierReleases_areIgnored() {
+        byte[] value = HexFormat.of().parseHex(withoutEnd(PEER.encode(), 1) + "0a");
+
+        assertThat(PeerDescription.decode(Bytes.copyOf(value))).hasValue(PEER);
     }
 
     /// The hexadecimal digits of a value, without its last bytes.
@@ -108,7 +115,7 @@ class ValueLayoutTest extends LayoutTableTest {
                         0002 6831
                         0008 31302e302e302e37
                         0002 01ff
-                        | 0000
+                        0000
                         """,
                         value -> PublishedNode.decode(NODE.key(), value).map(Object.class::cast)),
                 new Layout(
@@ -121,7 +128,7 @@ class ValueLayoutTest extends LayoutTableTest {
                         000d 31302e302e302e313a34333730
                         0002 0002 6831 0005 68312ec3b6
                         0001 0008 31302e302e302e31
-                        | 0000 | 0a
+                        | 0000 | 00
                         """,
                         value -> PeerDescription.decode(value).map(Object.class::cast)),
                 new Layout(
@@ -175,7 +182,7 @@ class ValueLayoutTest extends LayoutTableTest {
     void relayPort_comesBeforeTheFlags() {
         Bytes value = PEER.toBuilder().relayPort(4372).build().encode();
 
-        assertThat(value).hasToString(withoutEnd(PEER.encode(), 3) + "1114" + "0a");
+        assertThat(value).hasToString(withoutEnd(PEER.encode(), 3) + "1114" + "00");
         assertThat(PeerDescription.decode(value))
                 .hasValue(PEER.toBuilder().relayPort(4372).build());
         assertThat(PeerDescription.decode(PEER.encode()).map(PeerDescription::relayPort))

@@ -8,7 +8,7 @@ import java.util.Optional;
 /// The state of a peer, as it reported it.
 ///
 /// @param digest of its replicated state
-/// @param measurement its vitals and timing; empty if it sent none, like peers of version 0.1
+/// @param measurement its vitals and timing; empty if it sent none, or too late
 /// @param differences between its state and this peer's, as far as it reported them
 public record PeerReport(
         Digest digest, Optional<Measurement> measurement, List<Difference> differences) {
