@@ -16,24 +16,8 @@ final class MappingCodec {
     private MappingCodec() {}
 
     /// The body of a request for one mapping, whose type says whether it is an override.
-    ///
-    /// COMPAT(0.9.0): only its imports send `address` and `target`, which are absent if the body
-    /// ends before them. No field can be appended while they exist.
     static Codec<SentMapping> single(boolean override) {
-        return new Codec<>(
-                (out, it) -> {
-                    head(out, it);
-                    it.address().ifPresent(out::string);
-                    it.target().ifPresent(target -> target.write(out));
-                },
-                in ->
-                        new SentMapping(
-                                in.string("node"),
-                                new MappingValue(host(in), in.u16("port"), override),
-                                in.hasMore() ? Optional.of(in.string("address")) : Optional.empty(),
-                                in.hasMore()
-                                        ? Optional.of(MappingTarget.read(in))
-                                        : Optional.empty()));
+        return new Codec<>(MappingCodec::head, in -> head(in, override));
     }
 
     static void late(FieldWriter out, MappingCalls.AddLate late) {
@@ -41,10 +25,7 @@ final class MappingCodec {
     }
 
     static MappingCalls.AddLate late(FieldReader in) {
-        return new MappingCalls.AddLate(
-                new SentMapping(
-                        in.string("node"), new MappingValue(host(in), in.u16("port"), false)),
-                in.time("made"));
+        return new MappingCalls.AddLate(head(in, false), in.time("made"));
     }
 
     static void change(FieldWriter out, MappingBatch.Change change) {
@@ -128,6 +109,11 @@ final class MappingCodec {
         return out.string(it.node())
                 .optional(it.value().host(), FieldWriter::string)
                 .u16(it.value().port());
+    }
+
+    private static SentMapping head(FieldReader in, boolean override) {
+        return new SentMapping(
+                in.string("node"), new MappingValue(host(in), in.u16("port"), override));
     }
 
     private static Optional<String> host(FieldReader in) {

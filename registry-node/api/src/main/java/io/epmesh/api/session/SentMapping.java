@@ -7,7 +7,7 @@ import io.epmesh.names.MappingValue;
 import java.util.Optional;
 
 /// A [MappingRequest] as a session carries it. It is not validated yet, so that a wrong name gets a
-/// refusal, and does not end the session.
+/// refusal, and does not end the session. Only a [MappingBatch] carries `address` and `target`.
 public record SentMapping(
         String node, MappingValue value, Optional<String> address, Optional<MappingTarget> target) {
     public SentMapping(String node, MappingValue value) {

@@ -1,6 +1,5 @@
 package io.epmesh.api.session;
 
-import static io.epmesh.api.session.CallTableTest.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.FieldReader;
@@ -12,7 +11,6 @@ import io.epmesh.names.MappingTarget;
 import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -35,19 +33,15 @@ class MappingTargetCodecTest {
                     .replace(" ", "");
 
     @Test
-    void request_hasItsTargetLast() {
-        Request request =
-                Request.of(
-                        MappingCalls.ADD,
-                        new SentMapping(
-                                "b@h2",
-                                new MappingValue(Optional.empty(), 1, false),
-                                Optional.of("::2"),
-                                TARGET));
-        byte[] bytes = request.encode(1).encode();
+    void changeOfABatch_hasItsTargetLast() {
+        MappingValue value = new MappingValue(Optional.empty(), 1, false);
+        SentMapping put = new SentMapping("b@h2", value, Optional.of("::2"), TARGET);
+        MappingBatch.Change change = new MappingBatch.Change("b@h2", Optional.of(put));
+        FieldWriter out = new FieldWriter();
+        MappingCodec.change(out, change);
 
-        assertThat(HexFormat.of().formatHex(bytes)).endsWith("0001" + "00033a3a32" + BYTES);
-        assertThat(MappingCalls.ADD.decodeRequest(frame(bytes))).isEqualTo(request.arguments());
+        assertThat(out.toBytes().toString()).endsWith("00033a3a32" + "0001" + "00" + "01" + BYTES);
+        assertThat(MappingCodec.change(new FieldReader(out.toBuffer()))).isEqualTo(change);
     }
 
     @ParameterizedTest
