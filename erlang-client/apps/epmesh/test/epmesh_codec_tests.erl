@@ -79,7 +79,7 @@ hello_hasTheGoldenFields_test() ->
     %% The golden hello offers versions 1 to 3, and has features.
     <<Length:16, 77, 1:16, 3:16, Node:6/binary, Token:8/binary, 5:32>> = golden("hello"),
     ?assertEqual(
-        <<Length:16, 77, 1:16, 1:16, Node/binary, Token/binary, 3:32>>,
+        <<Length:16, 77, 1:16, 1:16, Node/binary, Token/binary, 18:32>>,
         epmesh_codec:hello(<<"a@h1">>, <<"secret">>)
     ).
 

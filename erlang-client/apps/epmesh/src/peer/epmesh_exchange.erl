@@ -231,7 +231,7 @@ greet(Socket, Own, Token, Deadline) ->
             true -> Token;
             false -> <<>>
         end,
-    Hello = epmesh_codec:hello_with_delays(Own, Shown, epmesh_connector:dialled(Socket)),
+    Hello = epmesh_codec:hello(Own, Shown, epmesh_connector:dialled(Socket)),
     case send(Socket, Hello) of
         ok ->
             case frame(Socket, <<>>, Deadline) of

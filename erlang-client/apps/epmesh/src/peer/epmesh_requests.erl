@@ -115,7 +115,7 @@ received(stop_query, _Peer, Requests) ->
 received(Reason, _Peer, Requests) when Reason =:= left; Reason =:= shutdown ->
     ok = epmesh_shared_state:set_stop_reason(Reason),
     {[], Requests};
-%% A message from a newer peer. The protocol allows clients to ignore unknown types.
+%% A delay, or a message from a newer peer. The protocol allows clients to ignore both.
 received(_Unknown, _Peer, Requests) ->
     {[], Requests}.
 

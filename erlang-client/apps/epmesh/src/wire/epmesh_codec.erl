@@ -7,7 +7,7 @@
 %% that OTP 29 does not load, and the packages ship one build for both.
 -module(epmesh_codec).
 
--export([hello/2, hello/3, hello_with_delays/3, request/2, split/1, decode/1]).
+-export([hello/2, hello/3, request/2, split/1, decode/1]).
 
 -export_type([request/0, message/0, node_record/0, node_info/0, mapping/0, peer/0]).
 -export_type([answer/0, version/0, registration/0, raw/0]).
@@ -22,10 +22,9 @@
 -define(ANSWER, 128).
 
 %% Feature bits in the client's first frame, the hello.
-%% COMPAT(0.9.0): its peers send warnings only to clients with this bit.
--define(WARNINGS, 1).
 -define(STOP_QUERY, 2).
 -define(OVER_NETWORK, 8).
+%% COMPAT(0.10.0): its peers send delays only to clients with this bit.
 -define(DELAYS, 16).
 
 %% Feature bits in the peer's first frame, the welcome.
@@ -214,14 +213,8 @@ hello(Node, Token) ->
 hello(Node, Token, Dialled) ->
     encode_hello(Node, Token, features(Dialled)).
 
-%% The same, for a client that waits longer for an answer if the peer announces a delay.
--spec hello_with_delays(FullName :: binary(), Token :: binary(), Dialled :: loopback | network) ->
-    binary().
-hello_with_delays(Node, Token, Dialled) ->
-    encode_hello(Node, Token, features(Dialled) bor ?DELAYS).
-
-features(loopback) -> ?WARNINGS bor ?STOP_QUERY;
-features(network) -> ?WARNINGS bor ?STOP_QUERY bor ?OVER_NETWORK.
+features(loopback) -> ?STOP_QUERY bor ?DELAYS;
+features(network) -> features(loopback) bor ?OVER_NETWORK.
 
 encode_hello(Node, Token, Features) ->
     Body = <<

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// specified in `docs/internals/mesh-protocol.md`.
 public final class MeshSession implements AutoCloseable {
     private static final int PORT = 4369;
-    private static final int TAKES_WARNINGS = 1;
     private static final int ADD_MAPPING = 5;
     private static final int REMOVE_MAPPING = 6;
     private static final int WATCH = 32;
@@ -36,6 +35,7 @@ public final class MeshSession implements AutoCloseable {
     private static final int CONNECT = 53;
 
     private static final int WELCOME = 128;
+    private static final int DELAY = 250;
     private static final int WARNING = 254;
     private static final int ERROR = 255;
 
@@ -93,7 +93,7 @@ public final class MeshSession implements AutoCloseable {
             out.writeShort(1);
             out.writeUTF(node);
             out.writeUTF(token);
-            out.writeInt(TAKES_WARNINGS);
+            out.writeInt(0); // no features
             socket.getOutputStream().write(hello.toByteArray());
             MeshSession session = new MeshSession(socket);
             var _ = session.read(WELCOME);
@@ -309,6 +309,9 @@ public final class MeshSession implements AutoCloseable {
         int type = in.readUnsignedByte();
         in.skipNBytes(4);
         DataInputStream body = stream(in.readNBytes(length - 5));
+        if (type == DELAY) {
+            return read(expected);
+        }
         if (type == WARNING) {
             body.skipNBytes(1);
             for (int hosts = body.readInt(); hosts > 0; hosts--) {

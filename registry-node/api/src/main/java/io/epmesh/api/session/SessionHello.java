@@ -6,12 +6,9 @@ package io.epmesh.api.session;
 /// @param maxVersion highest protocol version that it speaks, 0..65535
 /// @param node its full node name; empty: not a node
 /// @param token proof that it may write; empty: none
-/// @param features bits: [#WARNINGS], [#STOP_QUERY], [#OVER_NETWORK] and [#DELAYS]
+/// @param features bits: [#STOP_QUERY], [#OVER_NETWORK] and [#DELAYS]
 public record SessionHello(
         int minVersion, int maxVersion, String node, String token, long features) {
-    /// COMPAT(0.9.0): its peers send [MeshCodec#encodeWarning] only to clients with this bit.
-    private static final long WARNINGS = 1;
-
     /// The client answers a stopping peer with [NodeCalls#STOPPING].
     private static final long STOP_QUERY = 2;
 
@@ -19,11 +16,11 @@ public record SessionHello(
     /// port may be forwarded to it.
     private static final long OVER_NETWORK = 8;
 
-    /// The client reads the frames of [MeshCodec#encodeDelay]. COMPAT(0.9.0): its clients do not.
+    /// COMPAT(0.10.0): its peers send [MeshCodec#encodeDelay] only to clients with this bit.
     private static final long DELAYS = 16;
 
     public static SessionHello of(String token) {
-        return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, WARNINGS | DELAYS);
+        return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, DELAYS);
     }
 
     SessionHello overNetwork() {
@@ -32,10 +29,6 @@ public record SessionHello(
 
     public boolean isOverNetwork() {
         return (features & OVER_NETWORK) != 0;
-    }
-
-    public boolean takesDelays() {
-        return (features & DELAYS) != 0;
     }
 
     public boolean answersStopQuery() {

@@ -15,13 +15,9 @@ public record Welcome(int version, String peer, String mesh, String software, lo
     /// This client is in a container, and makes its connections through its sessions.
     public static final long CONNECT_THROUGH_PEER = 2;
 
-    /// COMPAT(0.9.0): without these bits, its commands and clients refuse partitions, bandwidth
-    /// limits and batches, and open no streams.
-    private static final long EXPECTED = 8 | 16 | 32 | 64 | 128 | 256;
-
-    /// {@return the welcome of this protocol version, with the features of every session}
+    /// {@return the welcome of this protocol version, without features}
     public static Welcome of(String peer, String mesh, String software) {
-        return new Welcome(MeshCodec.VERSION, peer, mesh, software, EXPECTED);
+        return new Welcome(MeshCodec.VERSION, peer, mesh, software, 0);
     }
 
     /// {@return whether the peer has a feature}

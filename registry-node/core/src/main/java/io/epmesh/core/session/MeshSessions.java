@@ -160,7 +160,7 @@ public final class MeshSessions {
         Runnable release =
                 countOpen(channel, isLocal ? () -> localSessions-- : () -> shares.giveBack(source));
         SessionOutput output =
-                new SessionOutput(channel, isLocal ? localScheduler : remoteScheduler, hello);
+                new SessionOutput(channel, isLocal ? localScheduler : remoteScheduler);
         Grant grant = isLocal ? localGrant(channel, hello.token()) : Grant.READER;
         Session session =
                 new Session(channel, hello, grant, registrar, mesh, new Watches(notifier, output));

@@ -87,11 +87,6 @@ public final class Session {
         return FullName.read(hello.node()).map(FullName::toString);
     }
 
-    /// {@return whether the client reads the notice of a delay} Any thread may ask.
-    public boolean takesDelays() {
-        return hello.takesDelays();
-    }
-
     /// {@return whether the client has registered a stream port}
     public boolean takesStreams() {
         return registration.filter(SessionRegistration::takesStreams).isPresent();

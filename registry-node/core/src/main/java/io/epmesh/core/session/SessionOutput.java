@@ -6,7 +6,6 @@ import io.epmesh.api.session.Failure;
 import io.epmesh.api.session.Frame;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshCodec;
-import io.epmesh.api.session.SessionHello;
 import io.epmesh.base.network.RoundTrip;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -27,7 +26,6 @@ final class SessionOutput {
 
     private final Channel channel;
     private final SendScheduler scheduler;
-    private final SessionHello hello;
     private final Queue<PendingAnswer> queue = new ArrayDeque<>();
     private boolean scheduled;
     private boolean hasAnswered;
@@ -43,10 +41,9 @@ final class SessionOutput {
             Runnable sent) {}
 
     /// @param scheduler shared by the sessions that have a common limit
-    SessionOutput(Channel channel, SendScheduler scheduler, SessionHello hello) {
+    SessionOutput(Channel channel, SendScheduler scheduler) {
         this.channel = channel;
         this.scheduler = scheduler;
-        this.hello = hello;
     }
 
     /// Queues an answer in parts. No part is sent before this method returns.
@@ -143,7 +140,7 @@ final class SessionOutput {
     /// Tells the client how long an answer may take that depends on other peers, if one of them is
     /// on a slow link.
     void announceDelay(long request, RoundTrip slowest) {
-        if (slowest.isSlow() && hello.takesDelays()) {
+        if (slowest.isSlow()) {
             write(MeshCodec.encodeDelay(request, slowest.extend(MeshClient.TIMEOUT, ROUND_TRIPS)));
         }
     }

@@ -43,9 +43,7 @@ class MeshSessionHandlerTest extends SessionFixture {
         open(SessionHello.of(""));
 
         assertThat(MeshCodec.decodeWelcome(read()))
-                .isEqualTo(
-                        new Welcome(
-                                1, Samples.ID_1, "epmesh", "0.1.0", 8 | 16 | 32 | 64 | 128 | 256));
+                .isEqualTo(new Welcome(1, Samples.ID_1, "epmesh", "0.1.0", 0));
         assertThat(channel.isOpen()).isTrue();
     }
 
@@ -66,14 +64,15 @@ class MeshSessionHandlerTest extends SessionFixture {
     }
 
     @Test
-    void request_ofAClientWithoutDelays_getsOnlyItsAnswer() {
+    void request_ofAClientWithoutFeatures_isAlsoPrecededByADelay() {
         mesh.slowestLink = new RoundTrip(Duration.ofSeconds(1).toNanos());
-        open(new SessionHello(1, 1, "", "", 1));
+        open(new SessionHello(1, 1, "", "", 0));
         MeshCodec.decodeWelcome(read());
 
         in(PeerCalls.STATUS.encodeRequest(7, Nothing.NOTHING));
         channel.runPendingTasks();
 
+        assertThat(MeshCodec.decodeDelay(read())).isPositive();
         assertThat(PeerCalls.STATUS.decodeAnswer(read())).isEqualTo(Samples.DIVERGED);
     }
 

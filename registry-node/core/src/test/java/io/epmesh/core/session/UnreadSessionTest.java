@@ -105,8 +105,7 @@ class UnreadSessionTest {
                             .syncUninterruptibly()
                             .channel();
             channel.close().syncUninterruptibly();
-            SessionOutput output =
-                    new SessionOutput(channel, new SendScheduler(1_000), SessionHello.of(""));
+            SessionOutput output = new SessionOutput(channel, new SendScheduler(1_000));
 
             assertThat(output.write(PeerCalls.PING.encodeAnswer(1, Nothing.NOTHING))).isTrue();
         } finally {
@@ -129,8 +128,8 @@ class UnreadSessionTest {
         SendScheduler scheduler = new SendScheduler(1_000);
         StalledClient other = new StalledClient("192.0.2.2");
         other.takeAll();
-        SessionOutput first = new SessionOutput(client, scheduler, SessionHello.of(""));
-        SessionOutput second = new SessionOutput(other, scheduler, SessionHello.of(""));
+        SessionOutput first = new SessionOutput(client, scheduler);
+        SessionOutput second = new SessionOutput(other, scheduler);
         first.write(names(100));
         List<String> sent = new ArrayList<>();
         second.send(1, Optional::empty, () -> sent.add("second"));
@@ -149,14 +148,14 @@ class UnreadSessionTest {
     @Test
     void retainedAnswers_overTheLimit_areRefusedUntilReleased() {
         SendScheduler scheduler = new SendScheduler(Long.MAX_VALUE);
-        SessionOutput unread = new SessionOutput(client, scheduler, SessionHello.of(""));
+        SessionOutput unread = new SessionOutput(client, scheduler);
         unread.write(names(2_000));
         for (int i = 0; i < SendScheduler.MAX_RETAINED; i++) {
             unread.send(1, new Object(), Optional::empty, () -> {});
         }
         StalledClient other = new StalledClient("192.0.2.2");
         other.takeAll();
-        SessionOutput output = new SessionOutput(other, scheduler, SessionHello.of(""));
+        SessionOutput output = new SessionOutput(other, scheduler);
         List<String> sent = new ArrayList<>();
 
         output.send(1, new Object(), Optional::empty, () -> sent.add("refused"));
@@ -178,9 +177,9 @@ class UnreadSessionTest {
         open(client);
         SendScheduler scheduler = new SendScheduler(1_000);
         List<String> sent = new ArrayList<>();
-        SessionOutput broken = new SessionOutput(client, scheduler, SessionHello.of(""));
+        SessionOutput broken = new SessionOutput(client, scheduler);
         StalledClient bystander = new StalledClient("192.0.2.2");
-        SessionOutput other = new SessionOutput(bystander, scheduler, SessionHello.of(""));
+        SessionOutput other = new SessionOutput(bystander, scheduler);
         broken.send(
                 1,
                 () -> {

@@ -142,10 +142,7 @@ public record RelaySessions(PeerRelay relay, Rules rules) implements SessionHook
                 session.node(),
                 new PeerRelay.CableRequest(request.node(), purpose, isLocalNode),
                 reply::detach,
-                outcome ->
-                        outcome == Handover.Outcome.DELAYED && !session.takesDelays()
-                                ? new byte[0]
-                                : answer(number, request, outcome).encode())) {
+                outcome -> answer(number, request, outcome).encode())) {
             case TAKEN -> {}
             case NO_ADDRESS ->
                     reply.fail(
