@@ -128,7 +128,7 @@ final class ChangingNetworkTest {
 
             host.run("ip", "address", "del", former + "/24", "dev", "eth0").orFail();
             awaitAddress(host, host.address());
-            assertThat(kept).content().doesNotContain(former);
+            assertThat(kept).doesNotExist();
         }
     }
 

@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 /// hosts may name them. An instance serves one configuration key, `gossip-address` or `advertise`.
 /// All methods block.
 ///
-/// The file `KEY.kept` has the value of the key, and then one address a line, usually none.
+/// The file `KEY.kept` has the value of the key, and then one address a line. Most peers have no
+/// such file.
 record KeptAddresses(Configuration configuration, ConfigurationKey key) {
     private static final System.Logger LOG = System.getLogger(KeptAddresses.class.getName());
 
@@ -44,17 +45,17 @@ record KeptAddresses(Configuration configuration, ConfigurationKey key) {
         return literals.stream().flatMap(it -> Addresses.parseRemote(it).stream()).toList();
     }
 
-    /// Writes the file. A failure is only logged, because the peer can run without it.
-    ///
-    /// COMPAT(0.9.0): the file is written even without addresses. If it is missing after a
-    /// downgrade, that release may guess another address.
+    /// Writes the file, or deletes it if there are no addresses. A failure is only logged, because
+    /// the peer can run without it.
     void save(List<InetAddress> addresses) {
         String text =
                 addresses.stream()
                         .map(it -> Addresses.text(it) + "\n")
                         .collect(Collectors.joining("", configuration.value(key) + "\n", ""));
         try {
-            if (!Files.exists(file()) || !Files.readString(file()).equals(text)) {
+            if (addresses.isEmpty()) {
+                Files.deleteIfExists(file());
+            } else if (!Files.exists(file()) || !Files.readString(file()).equals(text)) {
                 AtomicFile.write(file(), text);
             }
         } catch (IOException e) {

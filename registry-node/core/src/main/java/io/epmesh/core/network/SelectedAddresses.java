@@ -96,7 +96,7 @@ final class SelectedAddresses {
         LOG.log(
                 Level.WARNING,
                 "{0}: this peer keeps {1}, since other hosts may rely on it. A new peer would take"
-                        + " {2}. To move there, empty the file {3}, and restart the peer",
+                        + " {2}. To move there, delete the file {3}, and restart the peer",
                 noMatch.target(),
                 text(selected),
                 text(preferred),
