@@ -10,9 +10,6 @@
 %% The marker with which epmesh (the Java class Inetrc) begins its part of the inetrc file.
 -define(INETRC_MARK, <<"%% epmesh writes the rest of this file. Do not edit it.\n">>).
 
-%% The words with which the peer (the Java class HostsFile) says that it maintains hosts.client.
--define(HOSTS_MARK, <<"epmesh writes this file, and hosts.client.\n">>).
-
 %% Changes nothing if the VM does not read a peer's hosts file. May be called more than once.
 -spec switch() -> ok.
 switch() ->
@@ -32,30 +29,18 @@ written_settings(_None) ->
     [].
 
 switch({hosts_file, File}) ->
-    case inet_db:res_option(hosts_file) =:= File andalso has_client_file(File) of
+    case inet_db:res_option(hosts_file) =:= File of
         true -> ok = inet_db:set_hosts_file(File ++ ".client");
         false -> ok
     end;
 %% The application has its own hosts file, so Erlang has read the peer's once, at its start.
 switch({file, hosts, File}) ->
-    case has_client_file(File) of
-        true ->
-            Lines = lines(File),
-            Aliases = [Address || {{127, High, _, _} = Address, _, _} <- Lines, High >= 128],
-            lists:foreach(fun inet_db:del_host/1, Aliases),
-            lists:foreach(fun add_host/1, lines(File ++ ".client") -- Lines);
-        false ->
-            ok
-    end;
+    Lines = lines(File),
+    Aliases = [Address || {{127, High, _, _} = Address, _, _} <- Lines, High >= 128],
+    lists:foreach(fun inet_db:del_host/1, Aliases),
+    lists:foreach(fun add_host/1, lines(File ++ ".client") -- Lines);
 switch(_OtherSetting) ->
     ok.
-
-%% A peer that has not started yet will write both files.
-has_client_file(File) ->
-    case read(File) of
-        {ok, Text} -> binary:match(Text, ?HOSTS_MARK) =/= nomatch;
-        error -> true
-    end.
 
 lines(File) ->
     case read(File) of

@@ -28,7 +28,7 @@ public record HostsFile(SequencedMap<String, Host> hosts) {
     static final String CLIENT_HEADER =
             "# Hosts of the mesh that the system does not resolve. epmesh writes this file.\n";
 
-    /// The Erlang client switches to `hosts.client` only if `hosts` mentions it here.
+    /// COMPAT(0.10.0): its client switches to `hosts.client` only if `hosts` has these last words.
     private static final String HEADER =
             "# Hosts of the mesh that the system does not resolve. epmesh writes this file, and hosts.client.\n";
 
