@@ -103,8 +103,8 @@ entry(Node, false) -> epmesh_directory:lookup(Node).
 %% listeners are on loopback. Their ports can equal the registered port only by chance, and only for
 %% a node of another host.
 is_relay({ok, Address, Port, _}, #{port := Listed, address := At}) ->
-    epmesh_direct:is_loopback(Address) andalso
-        (Port =/= Listed orelse is_tuple(At) andalso not epmesh_container:is_own_address(At)).
+    epmesh_this_host:is_loopback(Address) andalso
+        (Port =/= Listed orelse is_tuple(At) andalso not epmesh_this_host:is_own_address(At)).
 
 against_name(#{source := mapping}, _Host, _Family, none, InMesh) ->
     InMesh;
@@ -135,7 +135,7 @@ against_name(Entry, Host, Family, _Fallback, {ok, _, Port, Version} = InMesh) ->
 
 %% Whether the node is on another host that is in several networks, and has this address in one.
 is_among_networks(Address, #{address := Listed, other_addresses := Others}) ->
-    lists:member(Address, [Listed | Others]) andalso not epmesh_container:is_own_address(Listed);
+    lists:member(Address, [Listed | Others]) andalso not epmesh_this_host:is_own_address(Listed);
 is_among_networks(_Address, _Entry) ->
     false.
 
@@ -184,7 +184,7 @@ check_late_answer(Host, Family, {ok, Dialled, _, _}) ->
 
 %% Warns once per host and address. A local address needs no warning, as no network is involved.
 warn(Host, Why, Address) ->
-    IsRemote = not epmesh_container:is_own_address(Address),
+    IsRemote = not epmesh_this_host:is_own_address(Address),
     case IsRemote andalso epmesh_shared_state:is_first_warning({fall_back, Host, Address}) of
         true ->
             logger:warning(
@@ -225,7 +225,7 @@ reject_self(Found) ->
 listens_at(Address) ->
     case application:get_env(kernel, inet_dist_use_interface, any) of
         Any when Any =:= any; Any =:= {0, 0, 0, 0}; Any =:= {0, 0, 0, 0, 0, 0, 0, 0} ->
-            epmesh_container:is_own_address(Address);
+            epmesh_this_host:is_own_address(Address);
         loopback ->
             lists:member(Address, [{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}]);
         Bound ->

@@ -403,9 +403,9 @@ advice(mapping, {_, Text}, _Command) ->
     ["the peer refuses it (", Text, "). The node keeps trying."].
 
 command(Node, removed) ->
-    epmdless_compat:advice("epmesh remove-node", [Node]);
+    epmesh_shell_line:advice("epmesh remove-node", [Node]);
 command(Node, #{host := Host, port := Port}) ->
-    epmdless_compat:advice("epmesh add-node", [Node, [before_port(Host), integer_to_list(Port)]]).
+    epmesh_shell_line:advice("epmesh add-node", [Node, [before_port(Host), integer_to_list(Port)]]).
 
 before_port(undefined) ->
     "";

@@ -1,7 +1,7 @@
 %% Compiles the client of the previous release from Git, for tests of mixed versions.
 -module(epmesh_releases).
 
--export([previous/1, compile/2]).
+-export([previous/1]).
 
 %% Returns a directory like lib/erlang of a package, for the last row of releases.tsv.
 -spec previous(Dir :: file:filename()) -> {ok, file:filename()} | {skip, string()}.
@@ -12,7 +12,6 @@ previous(Dir) ->
         false -> {skip, "needs git, and a clone with the history of the releases"}
     end.
 
--spec compile(Tree :: file:filename(), Lib :: file:filename()) -> file:filename().
 compile(Tree, Lib) ->
     {0, _} = epmesh_project:run("sh", ["erlang-client/compile", Lib], Tree, []),
     Lib.

@@ -31,13 +31,18 @@ interruptedStream_retriesSeveralTimesBeforeTickTimeout_test() ->
     ?assert(default(silence) + 2 * default(last_silent_redial) < ?TICKS_MS).
 
 ms_givenByATest_replacesOnlyLimits_test() ->
-    {ok, Before} = application:get_env(epmesh, times),
-    ok = application:set_env(epmesh, times, [{boot, 1}, {all, 2}]),
-    Times = lists:map(fun epmesh_times:ms/1, [boot, welcome, tick]),
-    ok = application:set_env(epmesh, times, Before),
+    Times = with_times([{boot, 1}, {all, 2}], [boot, welcome, tick]),
     ?assertEqual([1, 2, default(tick)], Times).
 
-default(Name) -> element(2, epmesh_times:default(Name)).
+%% The time without the overrides under which the tests run.
+default(Name) -> hd(with_times([], [Name])).
+
+with_times(Overrides, Names) ->
+    {ok, Before} = application:get_env(epmesh, times),
+    ok = application:set_env(epmesh, times, Overrides),
+    Times = lists:map(fun epmesh_times:ms/1, Names),
+    ok = application:set_env(epmesh, times, Before),
+    Times.
 
 of_relay(Name) ->
     File = "registry-node/addons/relay/src/test/resources/relay-timeouts.properties",

@@ -59,8 +59,7 @@ dials_fixed_port() ->
             _ -> false
         end.
 
-%% The client asks epmesh_situation. The epmdless library calls the function by this name, which
-%% every version of the client has.
+%% Whether this VM reaches its peer through the forwarded port that EPMESH_VIA names.
 -spec is_forwarded() -> boolean().
 is_forwarded() ->
     os:getenv("EPMESH_VIA", "") =/= "".

@@ -8,8 +8,7 @@
 %% A *stream* is a relayed connection that can resume on a new TCP connection (a *cable*).
 -module(epmesh_times).
 
-%% COMPAT(0.9.0): its epmdless library recognizes this client by the export of default/1.
--export([ms/1, default/1, next/1, now_ms/0]).
+-export([ms/1, next/1, now_ms/0]).
 
 -spec ms(Name :: atom()) -> pos_integer().
 ms(Name) ->

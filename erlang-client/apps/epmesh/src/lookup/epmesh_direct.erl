@@ -10,7 +10,7 @@
 %% does not list, if only mappings say where its host is.
 -module(epmesh_direct).
 
--export([address/4, port/3, beside_mappings/1, probe/2, is_loopback/1, locality/3]).
+-export([address/4, port/3, beside_mappings/1, probe/2, locality/3]).
 
 -import(epmesh_resolver, [unless_slow/3]).
 -import(epmesh_times, [ms/1]).
@@ -110,11 +110,6 @@ listens(#{may_ask := MayAsk, source := Source}, Locality, Address, Port, Timeout
     end.
 
 is_linux() -> os:type() =:= {unix, linux}.
-
-%% COMPAT(0.9.0): the epmdless library must also run on that client, which has this function here.
--spec is_loopback(inet:ip_address()) -> boolean().
-is_loopback(Address) ->
-    epmesh_this_host:is_loopback(Address).
 
 %% Finds out whether a port accepts connections. With TCP_QUICKACK off, Linux delays the last ACK of
 %% the TCP handshake for 200 ms. The close resets the connection before that, so the listening

@@ -7,14 +7,9 @@
 -module(epmesh_container).
 
 -export([extra/1, find/1, is_reserved/1, is_private_name/1, names/0, connect/0]).
--export([is_own_address/1, has_erlangs_epmd/0]).
+-export([has_erlangs_epmd/0]).
 
 -import(epmesh_times, [ms/1]).
-
-%% The epmdless library calls the function by this name, which every version of the client has.
--spec is_own_address(inet:ip_address()) -> boolean().
-is_own_address(Address) ->
-    epmesh_this_host:is_own_address(Address).
 
 %% Builds the Extra field of this node's EPMD registration: its full name, a space and its address.
 -spec extra(Node :: binary()) -> binary().
