@@ -11,7 +11,7 @@ refuse() {
 }
 
 # The previous release. SoftwareVersion.java has the same number.
-oldest_version=0.9.0
+oldest_version=0.10.0
 
 # Refuses to replace the installed version $1 if that would skip a release. Its peer and its running
 # nodes may not work with this one.

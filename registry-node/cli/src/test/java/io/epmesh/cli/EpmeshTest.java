@@ -361,19 +361,19 @@ class EpmeshTest {
 
     @Test
     void peerOlderThanThePreviousRelease_isRefusedWithBothVersions_exceptByVersion() {
-        server.welcome = Welcome.of(Samples.ID_1, "epmesh", "0.8.0");
+        server.welcome = Welcome.of(Samples.ID_1, "epmesh", "0.9.0");
         environment.put("EPMESH_EPMD_PORT", "" + server.port());
         Map.of("names", 1, "status", 1, "add-node b@h2 8002", 1, "env", 2)
                 .forEach((command, exitCode) -> {
                     assertThat(run(command.split(" ", -1))).as(command).isEqualTo(exitCode);
                     assertThat(out()).isEmpty();
                     assertThat(err())
-                            .contains("runs epmesh 0.8.0, but version " + SoftwareVersion.text());
+                            .contains("runs epmesh 0.9.0, but version " + SoftwareVersion.text());
                 });
         assertThat(mesh.writes).isEmpty();
 
         assertThat(run("version", "--format=json")).isZero();
-        assertThat(out()).contains("\"peerVersion\":\"0.8.0\"");
+        assertThat(out()).contains("\"peerVersion\":\"0.9.0\"");
     }
 
     @Test

@@ -18,8 +18,8 @@ final class OldestPeerTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0.8.0, true",
-        "0.8.10, true",
+        "0.9.0, true",
+        "0.9.10, true",
         "0.1.0-SNAPSHOT, true",
         "0.100.0, false",
         "100.0.0, false",

@@ -4,6 +4,7 @@ import static io.epmesh.base.Waits.HANG;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.addon.dns.hosts.HostsFile;
 import io.epmesh.addon.relay.rules.KnownRules;
 import io.epmesh.addon.relay.rules.RuleEntry;
 import io.epmesh.api.json.MeshJson;
@@ -67,6 +68,7 @@ final class ReleasedDataTest {
                 .load()
                 .forEach(it -> lines.add("address of a peer " + Addresses.text(it)));
         lines.addAll(registrations());
+        lines.addAll(hostsFiles());
         return String.join("\n", lines) + "\n";
     }
 
@@ -121,6 +123,23 @@ final class ReleasedDataTest {
                             Stream.of("creations up to " + log.creationFloor()))
                     .toList();
         }
+    }
+
+    /// Nodes may read these files before the upgraded peer has written them again.
+    private List<String> hostsFiles() throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (String name : List.of("hosts", "hosts.client")) {
+            Path file = directory.resolve(name);
+            if (Files.exists(file)) {
+                var hosts = HostsFile.parse(Files.readString(file)).hosts().values();
+                lines.add(name + " lists " + hosts.stream().map(ReleasedDataTest::line).toList());
+            }
+        }
+        return lines;
+    }
+
+    private static String line(HostsFile.Host it) {
+        return it.name() + " at " + it.addresses().stream().map(Addresses::text).toList();
     }
 
     private static String line(MappingEntry it, Snapshot snapshot) {

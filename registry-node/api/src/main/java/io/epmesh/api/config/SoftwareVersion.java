@@ -15,7 +15,7 @@ public final class SoftwareVersion {
     private static final String TEXT = read();
 
     /// The previous release, which is the oldest that this version works with.
-    public static final String OLDEST_PEER = "0.9.0";
+    public static final String OLDEST_PEER = "0.10.0";
 
     /// What to do about a peer that is [#tooOld].
     public static final String UPGRADE_ADVICE = "upgrade that peer, one release at a time";

@@ -52,9 +52,9 @@ final class PeerCheckTest {
     @Test
     void otherPeer_isOlderThanThePreviousRelease_isNamed() throws Exception {
         PeerEntry self = entry("h1", INNER);
-        CheckResult result = result("version", self, entry("h2", OUTER, "0.8.0"));
+        CheckResult result = result("version", self, entry("h2", OUTER, "0.9.0"));
         assertThat(result.isOk()).isFalse();
-        assertThat(result.text()).startsWith("the peer h2 runs epmesh 0.8.0, but");
+        assertThat(result.text()).startsWith("the peer h2 runs epmesh 0.9.0, but");
 
         PeerEntry previous = entry("h2", OUTER, SoftwareVersion.OLDEST_PEER);
         assertThat(results(new FakeInspector(), List.of(), self, previous))
