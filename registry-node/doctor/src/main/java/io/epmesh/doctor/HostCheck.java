@@ -58,7 +58,7 @@ final class HostCheck {
         names(occupant);
         files.run();
         addresses.report(results);
-        peerCheck.seeds();
+        peerCheck.seeds(peers);
         if (!reportsPeerElsewhere(occupant)) {
             epmdPort(occupant);
             gossipPort();

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -38,12 +39,21 @@ public record PeerCheck(Configuration configuration, Inspector inspector, CheckR
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
     /// Checks whether the peers in `join` would accept this one.
-    public void seeds() {
+    ///
+    /// @param peers those that this host's peer lists; none if it is down
+    public void seeds(List<PeerEntry> peers) {
+        List<JoinTarget> left = targets(it -> hasLeft(it, peers));
+        for (JoinTarget target : left) {
+            results.note(
+                    "join " + target.label(),
+                    "has left the mesh",
+                    "replace it in join with a host that stays, and restart this peer");
+        }
         if (!configuration.gossip().dialsPeers()) {
             return; // the JGroups stack does the discovery, and the peer reports its problems
         }
         Optional<Path> key = configuration.gossip().keyFile().filter(Files::isReadable);
-        for (JoinTarget target : configuration.gossip().join()) {
+        for (JoinTarget target : targets(it -> !left.contains(it))) {
             switch (target) {
                 case JoinTarget.Peer(String host, int port, var other) ->
                         seed(host, port, other, key);
@@ -56,6 +66,27 @@ public record PeerCheck(Configuration configuration, Inspector inspector, CheckR
                         JoinTarget.Multicast _ -> {}
             }
         }
+    }
+
+    private List<JoinTarget> targets(Predicate<JoinTarget> which) {
+        return configuration.gossip().join().stream().filter(which).toList();
+    }
+
+    /// Whether a target is a host whose peer has left the mesh, and has no successor.
+    private boolean hasLeft(JoinTarget target, List<PeerEntry> peers) {
+        if (!(target instanceof JoinTarget.Peer(String host, _, _))
+                || peers.stream().noneMatch(it -> it.state() == PeerEntry.State.LEFT)) {
+            return false;
+        }
+        List<String> addresses = inspector.resolve(host).stream().map(Addresses::text).toList();
+        List<PeerEntry> named =
+                peers.stream()
+                        .filter(it ->
+                                it.hosts().contains(host)
+                                        || addresses.stream().anyMatch(it::announces))
+                        .toList();
+        return !named.isEmpty()
+                && named.stream().allMatch(it -> it.state() == PeerEntry.State.LEFT);
     }
 
     private void seed(String host, int port, OptionalInt otherPort, Optional<Path> key) {
@@ -162,7 +193,8 @@ public record PeerCheck(Configuration configuration, Inspector inspector, CheckR
                                             gossip.getPort(), gossip.getAddress().getHostAddress()),
                             "start the peer there with the same key-file, or open its gossip port"
                                     + " to this host; if that host has several addresses, give it"
-                                    + " the same join, or set its gossip-address");
+                                    + " the same join, or set its gossip-address; if it is gone for"
+                                    + " good, replace it in join");
         }
     }
 
@@ -173,7 +205,8 @@ public record PeerCheck(Configuration configuration, Inspector inspector, CheckR
                         .toList();
         StackCheck stack = new StackCheck(configuration.gossip(), peer, results);
         stack.run();
-        joinProblems(peer.status());
+        List<JoinTarget> left = targets(it -> hasLeft(it, peer.peers()));
+        joinProblems(peer.status(), left);
         List<InetSocketAddress> own = ownAddresses(peer);
         if (configuration.gossip().dialsPeers()) {
             checkReachable(others, own, peer.status());
@@ -193,7 +226,7 @@ public record PeerCheck(Configuration configuration, Inspector inspector, CheckR
         if (others.isEmpty() && !configuration.gossip().dialsPeers()) {
             stack.alone();
         } else if (others.isEmpty()) {
-            alone(own);
+            alone(own, targets(it -> !left.contains(it)));
         } else {
             convergence(peer.status());
             clocks(peer.status());
@@ -233,13 +266,14 @@ public record PeerCheck(Configuration configuration, Inspector inspector, CheckR
                 : gossip.flatMap(inspector::connect);
     }
 
-    /// Adds the problems that the peer reports, except for targets that failed in [#seeds].
-    private void joinProblems(Status status) {
+    /// Adds the problems that the peer reports, except for targets that [#seeds] has reported.
+    private void joinProblems(Status status, List<JoinTarget> left) {
         List<String> faulty =
                 results.all().stream().filter(it -> !it.isOk()).map(CheckResult::step).toList();
         for (JoinProblem problem : status.joinProblems()) {
             String step = "join " + problem.target();
-            if (!faulty.contains(step)) {
+            if (!faulty.contains(step)
+                    && left.stream().map(JoinTarget::label).noneMatch(problem.target()::equals)) {
                 results.wrong(step, problem.text(), problem.advice());
             }
         }
@@ -357,9 +391,9 @@ public record PeerCheck(Configuration configuration, Inspector inspector, CheckR
                                 + " reached from inside"));
     }
 
-    private void alone(List<InetSocketAddress> own) {
+    private void alone(List<InetSocketAddress> own, List<JoinTarget> targets) {
         boolean hasSeeds =
-                configuration.gossip().join().stream()
+                targets.stream()
                         .anyMatch(target ->
                                 switch (target) {
                                     case JoinTarget.Peer(String host, int port, _) ->

@@ -50,6 +50,44 @@ final class PeerCheckTest {
     }
 
     @Test
+    void join_namesAHostThatHasLeft_isANote() throws Exception {
+        PeerEntry left = entry("h2", OUTER, SoftwareVersion.text(), PeerEntry.State.LEFT);
+        for (boolean resolves : List.of(true, false)) {
+            FakeInspector inspector = new FakeInspector();
+            if (resolves) {
+                inspector.hosts.put("h2", InetAddress.ofLiteral(OUTER));
+            }
+
+            assertThat(joinResults(inspector, entry("h1", INNER), left))
+                    .allMatch(CheckResult::isOk)
+                    .filteredOn(it -> it.step().equals("join h2"))
+                    .singleElement()
+                    .satisfies(it -> assertThat(it.advice()).startsWith("replace it in join"));
+        }
+    }
+
+    @Test
+    void join_namesTheSuccessorOfAHostThatHasLeft_isChecked() throws Exception {
+        PeerEntry left = entry("h2", OUTER, SoftwareVersion.text(), PeerEntry.State.LEFT);
+
+        assertThat(joinResults(new FakeInspector(), entry("h1", INNER), left, entry("h2", OUTER)))
+                .filteredOn(it -> it.step().equals("join h2"))
+                .noneMatch(CheckResult::isOk)
+                .hasSize(1);
+    }
+
+    private static List<CheckResult> joinResults(FakeInspector inspector, PeerEntry... peers)
+            throws Exception {
+        inspector.own.add(InetAddress.ofLiteral(INNER));
+        CheckResults results = new CheckResults();
+        PeerCheck check = new PeerCheck(configuration("h2"), inspector, results);
+        check.seeds(List.of(peers));
+        Status status = new Status("00", true, List.of(), List.of(), DivergenceTimes.Summary.NONE);
+        check.run(new PortOccupant.Peer(List.of(), List.of(peers), status));
+        return results.all();
+    }
+
+    @Test
     void otherPeer_isOlderThanThePreviousRelease_isNamed() throws Exception {
         PeerEntry self = entry("h1", INNER);
         CheckResult result = result("version", self, entry("h2", OUTER, "0.9.0"));
@@ -151,20 +189,22 @@ final class PeerCheckTest {
         inspector.hosts.put(OUTER, InetAddress.ofLiteral(OUTER));
         inspector.open.addAll(
                 List.of(FakeInspector.at(INNER, 4370), FakeInspector.at(OUTER, 4370)));
-        Map<ConfigurationKey, String> flags =
-                Map.of(
-                        ConfigurationKey.JOIN, OUTER,
-                        ConfigurationKey.GOSSIP_ADDRESS, INNER,
-                        ConfigurationKey.INSECURE_GOSSIP, "true");
-        Configuration configuration =
-                Configuration.of(
-                        Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
         Status status =
                 new Status("00", silent.isEmpty(), List.of(), silent, DivergenceTimes.Summary.NONE);
         CheckResults results = new CheckResults();
-        new PeerCheck(configuration, inspector, results)
+        new PeerCheck(configuration(OUTER), inspector, results)
                 .run(new PortOccupant.Peer(List.of(), List.of(peers), status));
         return results.all();
+    }
+
+    private static Configuration configuration(String join) throws Exception {
+        Map<ConfigurationKey, String> flags =
+                Map.of(
+                        ConfigurationKey.JOIN, join,
+                        ConfigurationKey.GOSSIP_ADDRESS, INNER,
+                        ConfigurationKey.INSECURE_GOSSIP, "true");
+        return Configuration.of(
+                Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
     }
 
     private static PeerEntry entry(String host, String address) {
@@ -172,10 +212,15 @@ final class PeerCheckTest {
     }
 
     private static PeerEntry entry(String host, String address, String version) {
+        return entry(host, address, version, PeerEntry.State.UP);
+    }
+
+    private static PeerEntry entry(
+            String host, String address, String version, PeerEntry.State state) {
         return new PeerEntry(
                 "0".repeat(31) + host.substring(1),
                 List.of(host),
-                PeerEntry.State.UP,
+                state,
                 List.of(address),
                 4369,
                 address + ":4370",
