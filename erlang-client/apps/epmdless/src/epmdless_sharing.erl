@@ -379,10 +379,7 @@ noun(removed) -> "removal";
 noun(_) -> "mapping".
 
 advice(peer, _Reason, _Command) ->
-    [
-        ["no peer answers at ", epmesh_connector:describe()],
-        ". Start one with \"epmesh start\", and the node will share it."
-    ];
+    ["no peer answers at ", epmesh_connector:describe(), ". The node will share it when one does."];
 advice(history, _Reason, Command) ->
     [
         "the peer is new, and has not caught up with the peers that would know of a removal. ",

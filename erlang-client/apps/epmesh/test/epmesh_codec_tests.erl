@@ -352,6 +352,10 @@ shortBody_isMalformed_test_() ->
 readiness_saysWhetherThePeerHasJoined_test() ->
     ?assertEqual({answer, ?ANSWERED, {joined, false}}, decoded("answer-readiness")).
 
+knowsMesh_matchesTheGoldenFiles_test() ->
+    ?assertEqual(golden("request-knows-mesh"), epmesh_codec:request(?NUMBER, knows_mesh)),
+    ?assertEqual({answer, ?ANSWERED, {knows_mesh, true}}, decoded("answer-knows-mesh")).
+
 %% Later versions may append fields.
 longerBody_isRead_test_() ->
     [

@@ -10,12 +10,22 @@
 
 -import(epmesh_world, [call/2, until/1]).
 
+-define(LONG_WAIT, [{"EPMESH_WAIT_SECONDS", "600"}]).
+
 all() ->
     [
         start_frozenNodes_connectsTheOthers,
         start_tlsAndLongNames_connects,
         start_peerHasNotJoined_waitsAndSaysSo,
         start_epmdHoldsThePortAndAWaitIsSet_waitsForThePeer,
+        setWait_peerJoinsAloneAsTheFirstOfJoin_goesOn,
+        setWait_restartedPeerJoinsAlone_goesOn,
+        setWait_peerExpectsNoOther_ends,
+        setWait_listingTimesOut_goesOn,
+        setWait_runningNodeDoesNotAnswer_goesOn,
+        setWait_runningNodeRefuses_ends,
+        setWait_firstListedPeerKnowsNothing_usesTheSecond,
+        setWait_runsOut_logsOneWarning,
         application_restartedUnderDistribution_registersAgain,
         application_stoppedUnderDistribution_nodeStaysInTheMesh,
         application_stoppedInTheWaitForThePeer_stops,
@@ -24,6 +34,7 @@ all() ->
         nameStatus_whileAnApplicationStops_answers,
         dial_failure_backsOffOnlyAfterRefusal,
         outage_isLoggedOnce,
+        outage_ofARestart_isNotLogged,
         crash_atEachStart_isLoggedOnceAndTheNodeWorks,
         crash_ofTheSession_nodeIsRegisteredAgain
     ].
@@ -116,6 +127,147 @@ start_epmdHoldsThePortAndAWaitIsSet_waitsForThePeer(Shared) ->
         {started, HasJoined} -> ?assert(HasJoined)
     end.
 
+setWait_peerJoinsAloneAsTheFirstOfJoin_goesOn(Shared) ->
+    Config = with_unused_port(Shared),
+    [Own, Other] = [epmesh_world:free_port() || _ <- [1, 2]],
+    _ = mesh_peer(Config, Own, [Own, Other]),
+    waits_for_other_peer(Config, fun() -> mesh_peer(with_unused_port(Config), Other, [Own]) end).
+
+setWait_restartedPeerJoinsAlone_goesOn(Shared) ->
+    [Config, OfOther] = [with_unused_port(Shared) || _ <- [1, 2]],
+    [Own, Other] = [epmesh_world:free_port() || _ <- [1, 2]],
+    Peers = [mesh_peer(Config, Own, [Own]), mesh_peer(OfOther, Other, [Own])],
+    Data = filename:join(?config(priv_dir, Config), lists:concat(["peer-", ?config(port, Config)])),
+    IsSaved = fun(File) -> filelib:file_size(filename:join(Data, File)) > 0 end,
+    until(fun() -> lists:all(IsSaved, ["members", "peers"]) end),
+    lists:foreach(fun epmesh_world:kill/1, Peers),
+    _ = mesh_peer(Config, Own, [Own]),
+    waits_for_other_peer(Config, fun() -> mesh_peer(OfOther, Other, [Own]) end).
+
+waits_for_other_peer(Config, StartOther) ->
+    A = start(Config, a, #{env => ?LONG_WAIT}),
+    until(fun() -> call(A, {epmesh_session, has_joined, []}) end),
+    Restarter = begin_wait(A),
+    ?assertNot(has_started(A, Restarter)),
+    _ = StartOther(),
+    ?assertEqual([], nodes_after_wait(A, Restarter)),
+    ?assertEqual(0, logged(A, "epmesh:")).
+
+setWait_peerExpectsNoOther_ends(Config) ->
+    A = start(Config, a, #{env => ?LONG_WAIT}),
+    ?assertEqual([], nodes_after_wait(A, begin_wait(A))).
+
+setWait_listingTimesOut_goesOn(Config) ->
+    _ = start(Config, b, #{}),
+    Lost = counters:new(1, []),
+    Proxy = epmesh_world:listener(fun(Client) -> lose_listings(Client, Lost, Config) end),
+    A = start([{port, Proxy} | Config], a, #{env => ?LONG_WAIT, deadlines => #{request => 1000}}),
+    ?assertEqual([b@localhost], nodes_after_wait(A, begin_wait(A))),
+    ?assert(counters:get(Lost, 1) > 2).
+
+%% Forwards a session, except for watches and the first two listings.
+lose_listings(Client, Lost, Config) ->
+    {ok, Peer} = gen_tcp:connect({127, 0, 0, 1}, ?config(port, Config), [binary]),
+    {ok, <<Size:16>>} = gen_tcp:recv(Client, 2),
+    {ok, Hello} = gen_tcp:recv(Client, Size),
+    ok = gen_tcp:send(Peer, [<<Size:16>>, Hello]),
+    ok = inet:setopts(Client, [{active, true}]),
+    forward(Client, Peer, <<>>, Lost).
+
+forward(Client, Peer, <<Size:32, Frame:Size/binary, Rest/binary>>, Lost) ->
+    IsForwarded =
+        case binary:first(Frame) of
+            1 -> counters:add(Lost, 1, 1) =:= ok andalso counters:get(Lost, 1) > 2;
+            Type -> Type =/= 32
+        end,
+    _ = [gen_tcp:send(Peer, [<<Size:32>>, Frame]) || IsForwarded],
+    forward(Client, Peer, Rest, Lost);
+forward(Client, Peer, Received, Lost) ->
+    receive
+        {tcp, Client, Bytes} ->
+            forward(Client, Peer, <<Received/binary, Bytes/binary>>, Lost);
+        {tcp, Peer, Bytes} ->
+            _ = gen_tcp:send(Client, Bytes),
+            forward(Client, Peer, Received, Lost);
+        {tcp_closed, _} ->
+            ok
+    end.
+
+setWait_runningNodeDoesNotAnswer_goesOn(Config) ->
+    B = start(Config, b, #{}),
+    A = start(Config, a, #{env => ?LONG_WAIT, args => ["-kernel", "net_setuptime", "120"]}),
+    _ = entry(A, "b@localhost"),
+    epmesh_world:signal(B, "STOP"),
+    Restarter =
+        try
+            Waiting = begin_wait(A),
+            Dialled = {net_kernel, node_info, [b@localhost, state]},
+            until(fun() -> call(A, Dialled) =:= {ok, pending} end),
+            send_and_sync(A, Waiting, start_over),
+            ?assertNot(has_started(A, Waiting)),
+            Waiting
+        after
+            epmesh_world:signal(B, "CONT")
+        end,
+    ?assertEqual([b@localhost], nodes_after_wait(A, Restarter)).
+
+setWait_runningNodeRefuses_ends(Config) ->
+    true = call(start(Config, b, #{}), {erlang, set_cookie, [b@localhost, another]}),
+    A = start(Config, a, #{env => ?LONG_WAIT}),
+    ?assertEqual([], nodes_after_wait(A, begin_wait(A))).
+
+setWait_firstListedPeerKnowsNothing_usesTheSecond(Shared) ->
+    Config = with_unused_port(Shared),
+    _ = mesh_peer(Config, epmesh_world:free_port(), [epmesh_world:free_port()]),
+    _ = start(Shared, b, #{}),
+    Listed = {"EPMESH_PEER", addresses([?config(port, Config), ?config(port, Shared)])},
+    A = start(Config, a, #{env => [Listed | ?LONG_WAIT]}),
+    ?assertEqual([b@localhost], nodes_after_wait(A, begin_wait(A))).
+
+setWait_runsOut_logsOneWarning(Shared) ->
+    Options = #{env => [{"EPMESH_WAIT_SECONDS", "1"}], deadlines => #{peer_restart => 1}},
+    A = start(with_unused_port(Shared), a, Options),
+    Restarter = begin_wait(A),
+    nodes_after_wait(A, Restarter),
+    _ = [send_and_sync(A, Restarter, tick) || _ <- [1, 2, 3]],
+    ?assertEqual(1, logged(A, "after waiting 1 s: no peer answers at 127.0.0.1:")),
+    ?assertEqual(1, logged(A, "epmesh:")).
+
+%% Starts a peer that gossips at a port of loopback, and joins those at other ports.
+mesh_peer(Config, Gossip, Join) ->
+    Flags = [
+        "--gossip-address", "127.0.0.1", "--gossip-port", integer_to_list(Gossip),
+        "--join", addresses(Join)
+    ],
+    epmesh_world:peer(?config(priv_dir, Config), ?config(port, Config), Flags, []).
+
+addresses(Ports) ->
+    lists:append(lists:join(",", ["127.0.0.1:" ++ integer_to_list(Port) || Port <- Ports])).
+
+%% Starts to connect a node to b, and returns the restarter of the server that does so.
+begin_wait(Node) ->
+    Child = #{id => epmesh_autoconnect, start => {epmesh_autoconnect, start, ["b@*"]}},
+    {ok, Restarter} = call(Node, {supervisor, start_child, [epmesh_sup, Child]}),
+    Restarter.
+
+nodes_after_wait(Node, Restarter) ->
+    {ok, _} = call(Node, {epmesh_autoconnect, await, [{ok, Restarter}]}),
+    call(Node, {erlang, nodes, []}).
+
+has_started(Node, Restarter) ->
+    call(Node, {?MODULE, has_started, [call(Node, {epmesh_restarter, server, [Restarter]})]}).
+
+%% A server that has finished waiting answers the first request before it handles the second.
+has_started(Server) ->
+    Request = gen_server:send_request(Server, await),
+    _ = sys:get_state(Server, ?HANG),
+    gen_server:receive_response(Request, 0) =/= timeout.
+
+send_and_sync(Node, Restarter, Message) ->
+    Server = call(Node, {epmesh_restarter, server, [Restarter]}),
+    Message = call(Node, {erlang, send, [Server, Message]}),
+    call(Node, {sys, get_state, [Server, ?HANG]}).
+
 application_restartedUnderDistribution_registersAgain(Config) ->
     A = start(Config, undefined, #{env => [{"EPMESH_AUTO_CONNECT", "typo, b@*"}]}),
     ok = call(A, {application, start, [epmesh]}),
@@ -191,7 +343,7 @@ dial(Entry, Node) ->
 outage_isLoggedOnce(Shared) ->
     Config = with_unused_port(Shared),
     Peer = epmesh_world:peer(?config(priv_dir, Config), ?config(port, Config)),
-    A = start(Config, a, #{}),
+    A = start(Config, a, #{deadlines => #{peer_restart => ?SHORT}}),
     ?assertMatch({error, _}, auto_connect(A, [app])),
     {ok, _} = auto_connect(A, true),
     epmesh_world:kill(Peer),
@@ -200,7 +352,19 @@ outage_isLoggedOnce(Shared) ->
     _ = start(Config, b, #{}),
     until(fun() -> call(A, {erlang, nodes, []}) =:= [b@localhost] end),
     until(fun() -> logged(A, "answers again") =:= 1 end),
-    ?assertEqual(1, logged(A, "no peer answers")).
+    ?assertEqual(1, logged(A, "no peer answers")),
+    ?assertEqual(0, logged(A, "Start")).
+
+outage_ofARestart_isNotLogged(Shared) ->
+    Config = with_unused_port(Shared),
+    Peer = epmesh_world:peer(?config(priv_dir, Config), ?config(port, Config)),
+    A = start(Config, a, #{deadlines => #{peer_restart => 2 * ?HANG}}),
+    Restarter = begin_wait(A),
+    nodes_after_wait(A, Restarter),
+    epmesh_world:kill(Peer),
+    until(fun() -> maps:get(outage, call(A, {epmesh, info, []})) =/= undefined end),
+    _ = [send_and_sync(A, Restarter, tick) || _ <- [1, 2]],
+    ?assertEqual(0, logged(A, "epmesh:")).
 
 crash_atEachStart_isLoggedOnceAndTheNodeWorks(Config) ->
     Ebin = filename:join(?config(priv_dir, Config), "ebin"),

@@ -10,10 +10,6 @@
 
 -import(epmesh_times, [ms/1, now_ms/0]).
 
-%% How long startup waits by default for the local peer (the epmesh daemon) to be ready.
--define(WAIT_SECONDS, 5).
--define(MAX_WAIT_SECONDS, 86400).
-
 -record(target, {
     entry :: epmesh:entry(),
     names :: [node(), ...],
@@ -27,13 +23,16 @@
     dialler :: epmesh_dial:dialler(),
     search :: epmesh_problems:search(),
     targets = #{} :: #{Listed :: binary() => #target{}},
-    %% Startup waits first for the peer, and then for the first connection attempts. No callback
-    %% blocks for this, because a purge of old code would kill a process that waits in one.
-    phase = peer :: peer | {attempts, [reference()]} | running,
+    %% Startup waits first for the peer, then for the first connection attempts, and if those have
+    %% timed out, perhaps for a later one. No callback blocks for this, because a purge of old code
+    %% would kill a process that waits in one.
+    phase = peer :: peer | {attempts, [reference()]} | connection | running,
+    %% Undefined once the wait has run out, or if this VM is not a node yet.
+    wait :: epmesh_wait:wait() | undefined,
     awaiting = [] :: [gen_server:from()],
     subscribed = false :: boolean(),
-    %% Whether the current outage of the peer has been logged.
-    warned = false :: boolean()
+    %% Since when the peer has been down, until that is logged.
+    outage = none :: none | integer() | logged
 }).
 
 %% Like start_supervised/2, and dials with net_kernel.
@@ -47,8 +46,7 @@ start(Patterns) ->
 %% and an allowance for the requests in between.
 -spec longest_start_ms() -> pos_integer().
 longest_start_ms() ->
-    {_, Seconds} = wait_seconds(),
-    1000 * Seconds + 2 * ms(start).
+    epmesh_wait:longest_ms() + 2 * ms(start).
 
 %% Takes the result of a start function, and returns it once the known nodes have been tried. The
 %% start functions do not wait, because a supervisor cannot stop while it starts a child.
@@ -83,8 +81,8 @@ init(State) ->
 
 handle_continue(start, State) ->
     case is_alive() of
-        true -> {noreply, await_peer(State)};
-        false -> {noreply, begin_attempts(State)}
+        true -> {noreply, await_peer(State#state{wait = epmesh_wait:start()})};
+        false -> {noreply, begin_attempts(refresh(State))}
     end.
 
 handle_call(await, _From, #state{phase = running} = State) ->
@@ -95,6 +93,9 @@ handle_call(await, From, #state{awaiting = Others} = State) ->
 handle_cast(_, State) ->
     {noreply, State}.
 
+handle_info({epmesh, _, _Event}, #state{phase = peer} = State) ->
+    %% The listing that ends this phase includes the change.
+    {noreply, State};
 handle_info({epmesh, _, {down, #{node := Node}}}, #state{targets = Targets} = State) ->
     Search = epmesh_problems:gone(Node, State#state.search),
     {noreply, State#state{targets = maps:remove(Node, Targets), search = Search}};
@@ -112,15 +113,14 @@ handle_info({epmesh, _, {_, #{node := Node} = Entry}}, #state{targets = Targets}
 handle_info({'DOWN', Monitor, process, _, Result}, State) ->
     Search = epmesh_problems:diagnosed(Monitor, Result, State#state.search),
     {noreply, await_attempts([Monitor], attempted(Monitor, Result, State#state{search = Search}))};
-handle_info({polled, _IsReady = true, _Deadline}, State) ->
-    {noreply, begin_attempts(State)};
-handle_info({polled, false, Deadline}, State) ->
-    {noreply, poll_peer(Deadline, State)};
-handle_info(start_over, State) ->
-    {noreply, run(State)};
+handle_info(poll_peer, State) ->
+    {noreply, await_peer(State)};
+handle_info(start_over, #state{phase = {attempts, _}} = State) ->
+    {noreply, await_connection(State#state{phase = connection})};
 handle_info(tick, State) ->
-    {noreply, review(tick(State))};
+    {noreply, await_connection(review(tick(State)))};
 handle_info(refresh, State) ->
+    _ = erlang:send_after(ms(refresh), self(), refresh),
     {noreply, refresh(State)};
 handle_info(_, State) ->
     {noreply, State}.
@@ -128,103 +128,100 @@ handle_info(_, State) ->
 terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
 
-%% Waiting for the peer at startup.
+%% Waiting at startup.
 
-await_peer(State) ->
-    {Validity, Seconds} = wait_seconds(),
-    ok = report_setting(Validity),
-    case is_ready() of
-        true -> begin_attempts(State);
-        false -> poll_peer(now_ms() + 1000 * Seconds, State)
-    end.
-
-poll_peer(Deadline, State) ->
-    case now_ms() < Deadline of
-        true ->
-            ok = retry_session(),
-            %% Even a positive result is delayed, so that the names from a peer that has just joined
-            %% the mesh have time to arrive.
-            _ = erlang:send_after(ms(poll), self(), {polled, is_ready(), Deadline}),
-            State;
-        false ->
-            _ = report_unjoined(epmesh_session:info()),
-            begin_attempts(State)
-    end.
-
-%% Erlang's epmd logs each attempt. The session notices by itself when a peer replaces that epmd.
-retry_session() ->
-    case is_at_local_epmd() of
-        true -> ok;
-        false -> epmesh_session:retry()
-    end.
-
-%% Whether startup can stop waiting. If Erlang's own epmd holds the host's port, the host may have
-%% no peer at all. But erl also launches that epmd while the peer is stopped, so a wait that the
-%% user has set still applies.
-is_ready() ->
-    case {epmesh_session:has_joined(), wait_seconds()} of
-        {true, _} -> epmesh_name_status:belongs();
-        {false, {default, _}} -> is_at_local_epmd();
-        {false, _SetByUser} -> false
-    end.
-
-%% In a container, a port that the container engine forwards looks like that epmd until the peer
-%% listens.
-is_at_local_epmd() ->
-    case epmesh_session:info() of
-        #{outage := plain_epmd} -> epmesh_situation:peer() =/= remote;
-        _ -> false
-    end.
-
-wait_seconds() ->
-    case {os:getenv("EPMESH_WAIT_SECONDS", ""), application:get_env(epmesh, wait_seconds)} of
-        {"", undefined} ->
-            {default, ?WAIT_SECONDS};
-        {"", {ok, Given}} ->
-            seconds("wait_seconds", Given);
-        {Text, _} ->
-            case string:to_integer(Text) of
-                {Number, ""} -> seconds("EPMESH_WAIT_SECONDS", Number);
-                _ -> seconds("EPMESH_WAIT_SECONDS", Text)
+await_peer(#state{wait = Wait} = Before) ->
+    State = subscribe(Before),
+    case epmesh_wait:names(Wait) of
+        {peer, Listed} ->
+            begin_attempts(listed(with_other_peers(Listed, State), State));
+        {others, Listed} ->
+            begin_attempts(listed(epmesh_other_peers:add_names(Listed), State));
+        {waiting, Obstacle} ->
+            case epmesh_wait:has_run_out(Wait) of
+                true ->
+                    begin_attempts(refresh(give_up(Obstacle, State)));
+                false ->
+                    ok = epmesh_wait:retry_session(),
+                    _ = erlang:send_after(ms(poll), self(), poll_peer),
+                    State
             end
     end.
 
-seconds(_Setting, N) when is_integer(N), N >= 0, N =< ?MAX_WAIT_SECONDS -> {valid, N};
-seconds(Setting, Given) -> {{invalid, Setting, Given}, ?WAIT_SECONDS}.
+give_up(Obstacle, #state{wait = Wait} = State) ->
+    ok = epmesh_wait:report(Obstacle, Wait),
+    case Obstacle of
+        {no_answer, _} -> State#state{wait = undefined, outage = outage_as_logged()};
+        _ -> State#state{wait = undefined}
+    end.
 
-report_setting({invalid, Setting, Given}) ->
-    logger:error("epmesh: ~s: ~0tp (expected: 0..~b). This start waits up to ~b s.", [
-        Setting, Given, ?MAX_WAIT_SECONDS, ?WAIT_SECONDS
-    ]);
-report_setting(_ValidOrDefault) ->
-    ok.
+outage_as_logged() ->
+    case epmesh_shared_state:outage() of
+        undefined -> none;
+        _Reason -> logged
+    end.
 
-%% Warns if the peer answers but has not joined the mesh. report_link/2 and epmesh_name_status log
-%% the other reasons for which the wait can time out.
-report_unjoined(#{link := Link}) ->
-    Link =:= up andalso not epmesh_session:has_joined() andalso
-        logger:warning(
-            "epmesh: the peer at ~ts has not joined the mesh, so this node starts without the "
-            "nodes of other hosts. \"epmesh status\" says why. To wait longer, set "
-            "EPMESH_WAIT_SECONDS.",
-            [epmesh_connector:describe()]
-        ).
+begin_attempts(State) ->
+    _ = erlang:send_after(ms(start), self(), start_over),
+    _ = erlang:send_after(ms(refresh), self(), refresh),
+    #state{targets = Targets} = Begun = tick(State),
+    Attempts = [Next || #target{next = Next} <- maps:values(Targets), is_reference(Next)],
+    await_attempts([], Begun#state{phase = {attempts, Attempts}}).
+
+await_attempts(Ended, #state{phase = {attempts, Attempts}} = State) ->
+    case Attempts -- Ended of
+        [] -> await_connection(State#state{phase = connection});
+        Left -> State#state{phase = {attempts, Left}}
+    end;
+await_attempts(_Ended, State) ->
+    await_connection(State).
+
+await_connection(#state{phase = connection, wait = Wait} = State) ->
+    case Wait =/= undefined andalso epmesh_wait:is_set(Wait) andalso unreached(State) of
+        [_ | _] = Nodes ->
+            case epmesh_wait:has_run_out(Wait) of
+                true -> run(give_up({connection, Nodes}, State));
+                false -> State
+            end;
+        _ ->
+            run(State)
+    end;
+await_connection(State) ->
+    State.
+
+%% The nodes that are known to run and have not refused this one, if no target is connected.
+unreached(#state{targets = Targets, dialler = Dialler}) ->
+    All = [Name || #target{names = Names} <- maps:values(Targets), Name <- Names],
+    [
+        Name
+     || All -- epmesh_dial:connected(Dialler) =:= All,
+        #target{names = [Name | _], entry = Entry, refusals = 0} <- maps:values(Targets),
+        #{state := up, source := Source} <- [Entry],
+        Source =:= live orelse Source =:= adopted
+    ].
+
+run(#state{awaiting = Awaiting} = State) ->
+    lists:foreach(fun(From) -> gen_server:reply(From, ok) end, Awaiting),
+    State#state{phase = running, awaiting = []}.
 
 %% Choosing the nodes to connect to.
 
-refresh(#state{subscribed = Subscribed} = State) ->
-    _ = erlang:send_after(ms(refresh), self(), refresh),
-    Now = State#state{
-        subscribed = Subscribed orelse epmesh_session:subscribe(self()) =/= {error, no_peer}
-    },
+refresh(Before) ->
+    State = subscribe(Before),
     case epmesh_directory:names() of
-        {error, _} ->
-            Now;
-        Listed ->
-            Entries = with_other_peers(Listed, Now),
-            Search = epmesh_problems:listed(Entries, State#state.search),
-            Now#state{targets = targets(Entries, now_ms(), Now), search = Search}
+        {error, _} -> State;
+        Listed -> listed(with_other_peers(Listed, State), State)
     end.
+
+subscribe(#state{subscribed = Subscribed} = State) ->
+    Now = Subscribed orelse epmesh_session:subscribe(self()) =/= {error, no_peer},
+    State#state{subscribed = Now}.
+
+listed(Entries, #state{search = Search} = State) ->
+    State#state{
+        targets = targets(Entries, now_ms(), State),
+        search = epmesh_problems:listed(Entries, Search)
+    }.
 
 %% Another listed peer may be silent, so a starting node asks it only if it has nothing to dial.
 with_other_peers(Listed, #state{phase = Phase} = State) ->
@@ -259,7 +256,7 @@ target(Entry, Names, Due, _) -> #target{entry = Entry, names = Names, next = Due
 
 tick(#state{targets = Targets, dialler = Dialler} = State) ->
     _ = erlang:send_after(ms(connect_tick), self(), tick),
-    report_link(epmesh_session:info(), State#state{targets = dial_due(Targets, Dialler)}).
+    report_outage(epmesh_shared_state:outage(), State#state{targets = dial_due(Targets, Dialler)}).
 
 dial_due(Targets, Dialler) ->
     Now = now_ms(),
@@ -295,39 +292,28 @@ schedule(Result, #target{refusals = Before} = Target) ->
         end,
     Target#target{next = now_ms() + epmesh_dial:pause_ms(Refusals), refusals = Refusals}.
 
-begin_attempts(State) ->
-    _ = erlang:send_after(ms(start), self(), start_over),
-    #state{targets = Targets} = Begun = tick(refresh(State)),
-    Attempts = [Next || #target{next = Next} <- maps:values(Targets), is_reference(Next)],
-    await_attempts([], Begun#state{phase = {attempts, Attempts}}).
-
-await_attempts(Ended, #state{phase = {attempts, Attempts}} = State) ->
-    case Attempts -- Ended of
-        [] -> run(State);
-        Left -> State#state{phase = {attempts, Left}}
-    end;
-await_attempts(_Ended, State) ->
-    State.
-
-run(#state{awaiting = Awaiting} = State) ->
-    lists:foreach(fun(From) -> gen_server:reply(From, ok) end, Awaiting),
-    State#state{phase = running, awaiting = []}.
-
 %% Reporting configuration problems and outages of the peer.
 
 review(#state{targets = Targets, dialler = Dialler, search = Search} = State) ->
     Tried = [{N, E, R} || #target{names = N, entry = E, refusals = R} <- maps:values(Targets)],
     State#state{search = epmesh_problems:review(Tried, epmesh_dial:connected(Dialler), Search)}.
 
-report_link(#{outage := Reason}, #state{warned = false} = State) when Reason =/= undefined ->
-    logger:warning(
-        "epmesh: no peer answers at ~ts (~0tp), so this node finds no new nodes. "
-        "Start one with \"epmesh start\", or set EPMESH_PEER.",
-        [epmesh_connector:describe(), Reason]
-    ),
-    State#state{warned = true};
-report_link(#{link := up}, #state{warned = true} = State) ->
+%% A planned restart of the peer is not worth a warning.
+report_outage(undefined, #state{outage = logged} = State) ->
     logger:notice("epmesh: the peer at ~ts answers again.", [epmesh_connector:describe()]),
-    State#state{warned = false};
-report_link(_, State) ->
-    State.
+    State#state{outage = none};
+report_outage(undefined, State) ->
+    State#state{outage = none};
+report_outage(_Reason, #state{outage = logged} = State) ->
+    State;
+report_outage(_Reason, #state{outage = none} = State) ->
+    State#state{outage = now_ms()};
+report_outage(Reason, #state{outage = Since} = State) ->
+    case now_ms() - Since < ms(peer_restart) of
+        true ->
+            State;
+        false ->
+            Explanation = epmesh_outage:explain(Reason),
+            logger:warning("epmesh: this node finds no new nodes: ~ts", [Explanation]),
+            State#state{outage = logged}
+    end.

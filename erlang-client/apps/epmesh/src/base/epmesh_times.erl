@@ -116,7 +116,8 @@ default(local_answer) -> {pause, 1000};
 default(local_request) -> {pause, 5000};
 %% The delay before registering again after the container's epmd has stopped.
 default(local_again) -> {pause, 50};
-%% How long a registered node leaves the port to Erlang's epmd, which a host may be restarting.
+%% How long a node leaves the port to Erlang's epmd, which a host may be restarting, or to a peer
+%% that has asked for it.
 default(epmd_restart) -> {limit, 30000};
 
 %% Setting up a connection to another node, for which distribution allows 7 s by default.
@@ -216,6 +217,8 @@ default(flush_poll) -> {pause, 10};
 
 %% How long startup waits for the first connection attempts.
 default(start) -> {limit, 5000};
+%% An outage of the peer is logged after this time. Its service may take 15 s to stop.
+default(peer_restart) -> {limit, 30000};
 %% The interval between checks for the kernel application while epmesh_boot suspends the boot.
 default(boot_poll) -> {pause, 5};
 default(connect_tick) -> {pause, 1000};

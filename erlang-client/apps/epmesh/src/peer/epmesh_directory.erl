@@ -1,7 +1,7 @@
 %% The entries of the mesh: from this node's table if that has the answer, otherwise from the peer.
 -module(epmesh_directory).
 
--export([names/0, lookup/1, lookup_at_peer/1, confirmed/1, ask/2, peer/1, peers/1]).
+-export([names/0, names_at_peer/0, lookup/1, lookup_at_peer/1, confirmed/1, ask/2, peer/1, peers/1]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -10,8 +10,13 @@ names() ->
     case epmesh_session:info() of
         #{watch := all} -> epmesh_names:all();
         #{link := {down, _}, names := Known} when Known > 0 -> epmesh_names:all();
-        _ -> listed(epmesh_session:request(names, ms(request)))
+        _ -> names_at_peer()
     end.
+
+%% Like names/0, but always asks the peer.
+-spec names_at_peer() -> [epmesh_codec:node_info()] | {error, epmesh_session:failure()}.
+names_at_peer() ->
+    listed(epmesh_session:request(names, ms(request))).
 
 listed({ok, Records}) -> [epmesh_entry_codec:node_info(Record) || {_, _, Record} <- Records];
 listed({error, _} = Error) -> Error.

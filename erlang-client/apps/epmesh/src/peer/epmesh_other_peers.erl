@@ -3,7 +3,7 @@
 %% Runs in the caller's process.
 -module(epmesh_other_peers).
 
--export([lookup/2, add_names/1]).
+-export([lookup/2, add_names/1, any_knows_mesh/0]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -33,6 +33,14 @@ lookup(Node, {ok, _} = Answer) ->
     end;
 lookup(_Node, Error) ->
     Error.
+
+%% Whether another listed peer has met the rest of its mesh, or expects no others.
+-spec any_knows_mesh() -> boolean().
+any_knows_mesh() ->
+    Others = [Peer || {ok, [_Sessions | Rest]} <- [epmesh_connector:peers()], Peer <- Rest],
+    Queries = start(Others, fun(Peer) -> ask(Peer, knows_mesh) end),
+    Answers = lists:map(fun epmesh_resolver:await/1, maps:keys(Queries)),
+    lists:member({ok, {knows_mesh, true}}, Answers).
 
 %% Adds the running nodes of those listed peers that the session's peer does not reach.
 -spec add_names([epmesh_codec:node_info()]) -> [epmesh_codec:node_info()].

@@ -43,6 +43,7 @@
     | peers
     | mappings
     | readiness
+    | knows_mesh
     | {lookup, Node :: binary()}
     | {reservation, Node :: binary()}
     | {check_mapping, Node :: binary(), Creation :: non_neg_integer()}
@@ -190,6 +191,7 @@
 -type answer() ::
     ok
     | {joined, boolean()}
+    | {knows_mesh, boolean()}
     | {reserved, boolean()}
     | {leads_here, boolean()}
     | {resolved_host, [inet:ip_address()] | undefined, Resolver :: untried | answers | fails}
@@ -262,6 +264,8 @@ body(ping) ->
     {11, <<>>};
 body(readiness) ->
     {13, optional_string(undefined)};
+body(knows_mesh) ->
+    {22, <<>>};
 body({watch, Glob, Since}) ->
     {32, <<(optional_string(Glob))/binary, (optional(Since, fun point/1))/binary>>};
 body({unwatch, Watch}) ->
@@ -384,6 +388,9 @@ answer(4, Body) ->
 answer(13, Body) ->
     {Joined, _} = bool(Body),
     {joined, Joined};
+answer(22, Body) ->
+    {Knows, _} = bool(Body),
+    {knows_mesh, Knows};
 answer(16, Body) ->
     {IsReserved, _} = bool(Body),
     {reserved, IsReserved};

@@ -259,6 +259,14 @@ public final class Core implements ReplicatedMesh.ThisPeer {
     }
 
     @Override
+    public boolean hasStartedFirst() {
+        return registry.network()
+                .current()
+                .filter(it -> it.search().initial().hasStartedFirst())
+                .isPresent();
+    }
+
+    @Override
     public void left() {
         registry.replication().left();
         sessions.stoppingNodes().announceLeft();

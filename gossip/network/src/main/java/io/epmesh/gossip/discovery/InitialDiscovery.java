@@ -41,6 +41,7 @@ public final class InitialDiscovery {
 
     private volatile boolean isOver;
     private volatile boolean isOnlySeed;
+    private volatile boolean hasStartedFirst;
 
     private record Listening(InetSocketAddress bound, InetSocketAddress advertised, long since) {
         /// Whether `address` leads to this peer. Any address of this host with the bound port
@@ -102,12 +103,19 @@ public final class InitialDiscovery {
     /// the result stays true.
     public boolean isOnlySeed() {
         Listening own = port;
-        if (!isOnlySeed
-                && (targets.isEmpty()
-                        || (own != null && (namesOnly(own) || isInstalledFirst(own))))) {
+        if (!isOnlySeed && (targets.isEmpty() || (own != null && namesOnly(own)))) {
+            isOnlySeed = true;
+        } else if (!isOnlySeed && own != null && isInstalledFirst(own)) {
+            hasStartedFirst = true;
             isOnlySeed = true;
         }
         return isOnlySeed;
+    }
+
+    /// Whether [#isOnlySeed] holds although `join` names other hosts, because they had no peer.
+    /// Their peers may only be down, while their nodes run.
+    public boolean hasStartedFirst() {
+        return hasStartedFirst;
     }
 
     /// Whether this peer met others before it restarted. False until the port is open.

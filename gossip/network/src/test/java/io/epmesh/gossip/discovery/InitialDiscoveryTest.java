@@ -42,6 +42,7 @@ class InitialDiscoveryTest {
         assertThat(search.isOver()).isTrue();
         answers.put(SEED, List.of(OTHER));
         assertThat(search.isOver()).isTrue();
+        assertThat(search.hasStartedFirst()).isFalse();
     }
 
     @Test
@@ -65,6 +66,7 @@ class InitialDiscoveryTest {
         now++;
         assertThat(search.isOver()).isTrue();
         assertThat(search.isOnlySeed()).isTrue();
+        assertThat(search.hasStartedFirst()).isTrue();
     }
 
     @Test

@@ -44,5 +44,10 @@ public final class PeerCalls {
     public static final Call<Optional<String>, Readiness> READINESS =
             Call.of(13, Rights.READER, Codec.text("host").optional("host"), READY);
 
+    /// Asks whether the peer has received another peer's state since its start, or expects no other
+    /// peer. A peer that has only stopped waiting has joined, but does not know the mesh.
+    public static final Call<Nothing, Boolean> KNOWS_MESH =
+            Call.of(22, Rights.READER, Codec.EMPTY, Codec.bool("knowsMesh"));
+
     private PeerCalls() {}
 }

@@ -76,6 +76,7 @@ class MeshCodecTest extends CallTableTest {
                             Map.entry(
                                     "readiness",
                                     Request.of(PeerCalls.READINESS, Optional.of("h3"))),
+                            Map.entry("knows-mesh", Request.of(PeerCalls.KNOWS_MESH)),
                             Map.entry("forget", Request.of(PeerCalls.FORGET, "h3")),
                             Map.entry("check-forget", Request.of(PeerCalls.CHECK_FORGET, "h3")),
                             Map.entry(
@@ -188,6 +189,7 @@ class MeshCodecTest extends CallTableTest {
                                     Answered.of(
                                             MappingCalls.LIST,
                                             new Part<>(false, List.of(Samples.MAPPING)))),
+                            Map.entry("knows-mesh", Answered.of(PeerCalls.KNOWS_MESH, true)),
                             Map.entry("status", Answered.of(PeerCalls.STATUS, Samples.DIVERGED)),
                             Map.entry(
                                     "readiness",

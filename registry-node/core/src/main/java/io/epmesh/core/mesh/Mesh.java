@@ -97,6 +97,10 @@ public interface Mesh {
     /// @param host whose line in the file matters; empty: those of all peers
     Readiness readiness(Optional<String> host);
 
+    /// {@return whether this peer has received another one's state since its start, or neither
+    /// remembers other peers nor has other hosts in `join`}
+    boolean knowsMesh();
+
     /// Asks all peers for their digests.
     ///
     /// @return the answer within about 1 s, which lists the peers that did not reply

@@ -94,6 +94,9 @@ public final class ReplicatedMesh implements Mesh {
         /// See [Mesh#readiness].
         Readiness readiness(Optional<String> host);
 
+        /// Whether this peer has started a mesh because the other hosts in `join` had no peer.
+        boolean hasStartedFirst();
+
         /// Called when this peer has left the mesh.
         void left();
 
@@ -287,6 +290,12 @@ public final class ReplicatedMesh implements Mesh {
     public Iterator<MappingEntry> mappings() {
         return new LiveIterator<>(
                 () -> table().mappings(), name -> List.copyOf(table().mappingsOf(name).values()));
+    }
+
+    @Override
+    public boolean knowsMesh() {
+        Gossip now = replication.running();
+        return now.hasCaughtUp() || (now.hasJoined() && hasCaughtUp() && !self.hasStartedFirst());
     }
 
     @Override

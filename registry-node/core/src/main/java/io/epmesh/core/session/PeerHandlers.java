@@ -23,6 +23,7 @@ record PeerHandlers(Mesh mesh, Supplier<List<Setting>> settings, RefusedNodes re
         handlers.list(PeerCalls.CONFIG, _ -> settings.get().iterator());
         handlers.now(PeerCalls.PING, (_, _) -> Nothing.NOTHING);
         handlers.now(PeerCalls.READINESS, (host, _) -> mesh.readiness(host).with(refused.list()));
+        handlers.now(PeerCalls.KNOWS_MESH, (_, _) -> mesh.knowsMesh());
     }
 
     /// The status of a large mesh is long, so it is sent only when the socket has room.

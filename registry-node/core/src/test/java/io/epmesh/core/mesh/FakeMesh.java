@@ -217,6 +217,11 @@ public class FakeMesh implements Mesh {
     }
 
     @Override
+    public boolean knowsMesh() {
+        return readiness(Optional.empty()).joined();
+    }
+
+    @Override
     public Readiness readiness(Optional<String> host) {
         return readiness.apply(host);
     }

@@ -358,6 +358,11 @@ class ReplicatedMeshTest {
         }
 
         @Override
+        public boolean hasStartedFirst() {
+            return false;
+        }
+
+        @Override
         public void left() {
             leaves.incrementAndGet();
         }

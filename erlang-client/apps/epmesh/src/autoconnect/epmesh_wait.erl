@@ -1,0 +1,144 @@
+%% Decides how long a starting node waits for its cluster, and reports a wait that has run out.
+%%
+%% The default wait is short, and ends when the peer (the epmesh daemon) has joined the mesh. But a
+%% peer that reaches nobody joins by itself after some seconds, in order to serve its host. A user
+%% who sets the wait needs more than that, so such a wait ends early only when the node knows
+%% whether other nodes run.
+-module(epmesh_wait).
+
+-export([start/0, longest_ms/0, is_set/1, has_run_out/1, names/1, retry_session/0, report/2]).
+
+-export_type([wait/0, obstacle/0]).
+
+-import(epmesh_times, [ms/1, now_ms/0]).
+
+-define(DEFAULT_SECONDS, 5).
+-define(MAX_SECONDS, 86400).
+
+-opaque wait() :: {default | set, Seconds :: non_neg_integer(), Deadline :: integer()}.
+
+%% What a node waits for.
+-type obstacle() ::
+    {no_answer, epmesh_session:failure()}
+    | other_peers
+    | own_name
+    | {connection, [node(), ...]}.
+
+%% Begins the wait, and logs an invalid setting.
+-spec start() -> wait().
+start() ->
+    case setting() of
+        {{invalid, Setting, Given}, Seconds} ->
+            logger:error("epmesh: ~s: ~0tp (expected: 0..~b). This start waits up to ~b s.", [
+                Setting, Given, ?MAX_SECONDS, Seconds
+            ]),
+            {set, Seconds, now_ms() + 1000 * Seconds};
+        {Kind, Seconds} ->
+            {Kind, Seconds, now_ms() + 1000 * Seconds}
+    end.
+
+-spec longest_ms() -> non_neg_integer().
+longest_ms() -> 1000 * element(2, setting()).
+
+%% Whether the user has set the wait.
+-spec is_set(wait()) -> boolean().
+is_set({Kind, _Seconds, _Deadline}) -> Kind =:= set.
+
+%% If Erlang's own epmd holds the host's port, the host may have no peer at all. But erl also
+%% launches that epmd while the peer is stopped, so a wait that the user has set still applies.
+-spec has_run_out(wait()) -> boolean().
+has_run_out({Kind, _Seconds, Deadline}) ->
+    now_ms() >= Deadline orelse (Kind =:= default andalso is_at_local_epmd()).
+
+setting() ->
+    case {os:getenv("EPMESH_WAIT_SECONDS", ""), application:get_env(epmesh, wait_seconds)} of
+        {"", undefined} ->
+            {default, ?DEFAULT_SECONDS};
+        {"", {ok, Given}} ->
+            seconds("wait_seconds", Given);
+        {Text, _} ->
+            case string:to_integer(Text) of
+                {Number, ""} -> seconds("EPMESH_WAIT_SECONDS", Number);
+                _ -> seconds("EPMESH_WAIT_SECONDS", Text)
+            end
+    end.
+
+seconds(_Setting, N) when is_integer(N), N >= 0, N =< ?MAX_SECONDS -> {set, N};
+seconds(Setting, Given) -> {{invalid, Setting, Given}, ?DEFAULT_SECONDS}.
+
+%% The entries of the mesh, once the node may rely on them. The source is `peer` if the session's
+%% peer vouches for them, and `others` if they must be completed by the other listed peers.
+-spec names(wait()) -> {peer | others, [epmesh:entry()]} | {waiting, obstacle()}.
+names({Kind, _Seconds, _Deadline}) ->
+    case ask_peer(Kind) of
+        {ok, {_, true}} ->
+            list(peer);
+        {ok, {_, false}} ->
+            case Kind =:= set andalso epmesh_other_peers:any_knows_mesh() of
+                true -> list(others);
+                false -> {waiting, other_peers}
+            end;
+        {error, Reason} ->
+            {waiting, {no_answer, Reason}}
+    end.
+
+ask_peer(default) ->
+    epmesh_session:request(readiness, ms(ask));
+ask_peer(set) ->
+    case epmesh_session:request(knows_mesh, ms(ask)) of
+        %% COMPAT(0.10.0): its peers can only say whether they have joined.
+        {error, {unknown_type, _}} -> ask_peer(default);
+        Answer -> Answer
+    end.
+
+%% Bypasses the cache, which may not have the names that the peer has just received.
+list(Source) ->
+    case epmesh_name_status:belongs() andalso epmesh_directory:names_at_peer() of
+        false -> {waiting, own_name};
+        {error, Reason} -> {waiting, {no_answer, Reason}};
+        Entries -> {Source, Entries}
+    end.
+
+%% Erlang's epmd logs each attempt. The session notices by itself when a peer replaces that epmd.
+-spec retry_session() -> ok.
+retry_session() ->
+    case is_at_local_epmd() of
+        true -> ok;
+        false -> epmesh_session:retry()
+    end.
+
+%% In a container, a port that the container engine forwards looks like that epmd until the peer
+%% listens.
+is_at_local_epmd() ->
+    epmesh_shared_state:outage() =:= plain_epmd andalso epmesh_situation:peer() =/= remote.
+
+%% Logs that the node starts although the obstacle remains.
+-spec report(obstacle(), wait()) -> ok.
+report(own_name, {default, _Seconds, _Deadline}) ->
+    %% epmesh_name_status logs the reason.
+    ok;
+report(Obstacle, {Kind, Seconds, Deadline}) ->
+    Waited = Seconds - max(0, ceil((Deadline - now_ms()) / 1000)),
+    logger:warning(
+        "epmesh: this node starts without the nodes of other hosts after waiting ~b s: ~ts~s",
+        [Waited, explain(Obstacle), [" To wait longer, set EPMESH_WAIT_SECONDS." || Kind =/= set]]
+    ).
+
+explain({no_answer, Failure}) ->
+    epmesh_outage:explain(Failure);
+explain(other_peers) ->
+    [
+        ["the peer at ", epmesh_connector:describe(), " has not met the other peers of its mesh. "],
+        "\"epmesh status\" says why."
+    ];
+explain(own_name) ->
+    [
+        ["the peer at ", epmesh_connector:describe(), " does not list it under its name. "],
+        "\"epmesh doctor\" on that peer's host says why."
+    ];
+explain({connection, [First | Others]}) ->
+    [
+        ["the mesh lists ", atom_to_binary(First, utf8)],
+        [io_lib:format(" and ~b more", [length(Others)]) || Others =/= []],
+        ", but no connection succeeded. epmesh:diagnose/1 says why."
+    ].
