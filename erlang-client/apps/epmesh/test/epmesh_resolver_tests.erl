@@ -59,7 +59,7 @@ listedPeers_ownOneResolves_laterNamesAreNotAwaited_test() ->
         set_resolver(Options),
         _ = [ok = inet_db:add_host(Address, [Name]) || {Address, Name} <- Hosts],
         ok = epmesh_world:set_timeouts(#{resolve => 2 * ?HANG, all => ?HANG}),
-        Find = fun() -> epmesh_exchange:running_on_this_host(Peers) end,
+        Find = fun() -> epmesh_own_peer:running_on_this_host(Peers) end,
         ?assertEqual([{["here.test"], Port}], epmesh_resolver:within(?HANG, Find))
     after
         ok = epmesh_world:set_timeouts(#{all => ?HANG}),

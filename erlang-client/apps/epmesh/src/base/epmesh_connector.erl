@@ -2,7 +2,8 @@
 %% accept queue blocks the caller. The result is the process's exit reason.
 -module(epmesh_connector).
 
--export([start/1, start/2, dialled/1, peers/0, is_on_this_host/1, describe/0, describe/1]).
+-export([start/1, start/2, dialled/1, peers/0, default/0, is_on_this_host/1]).
+-export([describe/0, describe/1]).
 -export([unresolved/0, resolving_to_this_host/1, first_resolving_to_this_host/1]).
 -export([check_setting/0, parse_list/2, parse/2, epmd_port/0]).
 
@@ -79,18 +80,24 @@ try_hosts([{Host, Port} | Others], Owner, _) ->
 family(Host) when tuple_size(Host) =:= 8 -> [inet6];
 family(_) -> [].
 
-%% The peers to ask: that of EPMESH_VIA, those of EPMESH_PEER, or this host's at epmd's port. The
-%% list begins with the peer that the session uses, or tries next.
+%% The peers to ask: that of EPMESH_VIA, this host's own, or those of EPMESH_PEER. The list begins
+%% with the peer that the session uses, or tries next.
 -spec peers() -> {ok, [peer(), ...]} | {error, {bad_peer, string()}}.
 peers() ->
-    case configured(epmd_port()) of
-        {ok, [_, _ | _] = Several} -> {ok, in_turn(own_or_all(Several))};
-        OneOrMalformed -> OneOrMalformed
+    case {epmesh_shared_state:peers_on_host(), configured(epmd_port())} of
+        {[_ | _] = Found, _} -> {ok, in_turn(Found)};
+        {[], {ok, [_, _ | _] = Several}} -> {ok, in_turn(own_or_all(Several))};
+        {[], OneOrMalformed} -> OneOrMalformed
     end.
+
+%% The peer at this host's EPMD port.
+-spec default() -> peer().
+default() ->
+    {[{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}], epmd_port()}.
 
 configured(Port) ->
     case variable() of
-        {_, ""} -> {ok, [{[{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}], Port}]};
+        {_, ""} -> {ok, [default()]};
         {"EPMESH_PEER", Text} -> parse_list(Text, Port);
         {"EPMESH_VIA", Text} -> parse_all([Text], Text, Port)
     end.
@@ -121,15 +128,14 @@ is_on_this_host({[Name], _Port} = Peer) ->
     epmesh_this_host:is_own_host(unicode:characters_to_binary(Name)) orelse
         lists:member(Peer, epmesh_shared_state:peers_on_host()).
 
-%% The listed peers of which only DNS can tell whether they are on this host. Returns [] if that
-%% makes no difference to the choice of a peer.
+%% The listed peers that may be on this host at another port than epmd's, which only DNS can tell.
 -spec unresolved() -> [peer()].
 unresolved() ->
-    case peers() of
-        {ok, [_, _ | _] = Peers} ->
-            [Peer || {[Name], _} = Peer <- Peers, is_list(Name), not is_on_this_host(Peer)];
-        _OneOrMalformed ->
-            []
+    IsDirect = not epmesh_self:is_forwarded(),
+    Listed = [Peer || IsDirect, {ok, Peers} <- [configured(epmd_port())], Peer <- Peers],
+    case lists:any(fun is_on_this_host/1, Listed) of
+        true -> [];
+        false -> [It || {[Name], Port} = It <- Listed, is_list(Name), Port =/= epmd_port()]
     end.
 
 %% Asks DNS which of these peers are on this host. Resolves all names at once, because the node's
@@ -165,10 +171,11 @@ resolves_to_this_host({[Host | _], _Port}) ->
 %% the whole list if none answers.
 -spec describe() -> string().
 describe() ->
-    case {variable(), configured(epmd_port())} of
-        {{_, ""}, _} -> "127.0.0.1:" ++ integer_to_list(epmd_port());
-        {{_, Text}, {ok, [_, _ | _]}} -> describe_list(Text, epmesh_shared_state:outage());
-        {{_, Text}, Parsed} -> Text ++ inherited_port(configured(4369), Parsed)
+    case {epmesh_shared_state:peers_on_host(), variable(), configured(epmd_port())} of
+        {[Own | _], _, _} -> describe(Own);
+        {[], {_, ""}, _} -> describe(default());
+        {[], {_, Text}, {ok, [_, _ | _]}} -> describe_list(Text, epmesh_shared_state:outage());
+        {[], {_, Text}, Parsed} -> Text ++ inherited_port(configured(4369), Parsed)
     end.
 
 describe_list(_Text, _Outage = undefined) ->

@@ -8,7 +8,7 @@
 -export([peer_id/0, set_outage/1, outage/0, is_first_warning/1]).
 -export([set_current_generation/1, current_generation/0]).
 -export([set_stop_reason/1, stop_reason/0, peer_address/0, skip_peer/0, skipped_peers/0]).
--export([set_has_remote_peer/1, set_on_host/0, has_remote_peer/0]).
+-export([set_has_remote_peer/1, has_remote_peer/0]).
 -export([set_peers_on_host/1, peers_on_host/0, has_other_peers/0]).
 -export([set_may_register/1, may_register/0, set_timed_out/2, has_timed_out/2]).
 -export([set_host_addresses/3, host_addresses/2]).
@@ -120,7 +120,8 @@ skip_peer() -> set(skipped_peers, skipped_peers() + 1).
 -spec skipped_peers() -> non_neg_integer().
 skipped_peers() -> get(skipped_peers, 0).
 
-%% The items of EPMESH_PEER whose names resolve to this host. Written by epmesh_session.
+%% The peers that were found on this host, although EPMESH_PEER seems to name only other hosts.
+%% Written by epmesh_peer_choice.
 
 -spec set_peers_on_host([epmesh_connector:peer()]) -> ok.
 set_peers_on_host(Peers) -> set(peers_on_host, Peers).
@@ -133,15 +134,10 @@ peers_on_host() -> get(peers_on_host, []).
 -spec set_has_remote_peer(boolean()) -> ok.
 set_has_remote_peer(Has) -> set(has_remote_peer, Has).
 
-%% Overrides set_has_remote_peer/1: epmesh_local_registration has found a peer on this node's host.
-
--spec set_on_host() -> ok.
-set_on_host() -> set(on_host, true).
-
 -spec has_remote_peer() -> boolean() | unknown.
 has_remote_peer() ->
     Has = get(has_remote_peer, unknown),
-    Has =/= false andalso not get(on_host, false) andalso Has.
+    Has =/= false andalso peers_on_host() =:= [] andalso Has.
 
 %% Whether the last peer that answered lets this node register. Written by epmesh_registration.
 

@@ -13,6 +13,10 @@ start_link() ->
     supervisor:start_link({local, ?MODULE}, ?MODULE, []).
 
 init([]) ->
+    case epmesh_situation:detect_remote_peer() of
+        true -> ok = epmesh_peer_choice:use_own(epmesh_own_peer:at_epmd_port());
+        false -> ok
+    end,
     HasRemotePeer = epmesh_situation:detect_remote_peer(),
     ok = epmesh_shared_state:set_has_remote_peer(HasRemotePeer),
     Servers =
@@ -30,7 +34,7 @@ resolver() ->
      || whereis(kernel_safe_sup) =:= undefined,
         whereis(inet_gethost_native_sup) =:= undefined,
         {ok, Peers} <- [epmesh_connector:peers()],
-        lists:any(fun({[Host | _], _Port}) -> is_list(Host) end, Peers)
+        lists:any(fun({[Host | _], _}) -> is_list(Host) end, epmesh_connector:unresolved() ++ Peers)
     ].
 
 %% Loads all modules of the client, and of the epmdless library if that is on the code path. Loading

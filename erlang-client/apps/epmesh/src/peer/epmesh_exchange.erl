@@ -4,7 +4,7 @@
 -module(epmesh_exchange).
 
 -export([ask/3, ask_with_lag/3, ask_as_node/2, ask_over/3, ask_at/4]).
--export([hold/3, connect/2, stream/4, running_on_this_host/1, has_peer_at/1]).
+-export([hold/3, connect/2, stream/4]).
 
 -export_type([check/0]).
 
@@ -75,42 +75,6 @@ ask_at(Peer, Request, Check, Timeout) ->
             Error
     end.
 
-%% Those of the listed peers that run on this host. DNS may be silent, so it is asked only if a peer
-%% does, and only until that peer's name is found.
--spec running_on_this_host([epmesh_connector:peer()]) -> [epmesh_connector:peer()].
-running_on_this_host(Peers) ->
-    Ports = lists:filter(fun has_peer_at/1, lists:usort([Port || {_, Port} <- Peers])),
-    OwnAt = fun(Port) ->
-        epmesh_connector:first_resolving_to_this_host([It || {_, At} = It <- Peers, At =:= Port])
-    end,
-    Own = lists:flatmap(OwnAt, Ports),
-    [Peer || Peer <- Peers, lists:member(Peer, Own)].
-
-%% Whether a peer listens at this port of loopback. Erlang's epmd would log a hello as garbage, so a
-%% registration comes first: an epmd accepts a name with an @ without a word, and a peer refuses it.
--spec has_peer_at(inet:port_number()) -> boolean().
-has_peer_at(Port) ->
-    Name = iolist_to_binary([
-        "epmesh-", integer_to_list(erlang:unique_integer([positive])), $@, os:getpid()
-    ]),
-    Alive = <<$x, 0:16, $H, 0, 6:16, 5:16, (byte_size(Name)):16, Name/binary, 0:16>>,
-    case ask_loopback(Port, [<<(byte_size(Alive)):16>>, Alive]) of
-        {ok, <<_Tag, 0, _Creation/bits>>} -> false;
-        {ok, _Refusal} -> element(1, ask_loopback(Port, epmesh_codec:hello(<<>>, <<>>))) =:= ok;
-        {error, _} -> false
-    end.
-
-ask_loopback(Port, Request) ->
-    case gen_tcp:connect({127, 0, 0, 1}, Port, [inet, binary, {active, false}], ms(local_answer)) of
-        {ok, Socket} ->
-            _ = gen_tcp:send(Socket, Request),
-            Answer = gen_tcp:recv(Socket, 0, ms(local_answer)),
-            ok = gen_tcp:close(Socket),
-            Answer;
-        {error, _} = Error ->
-            Error
-    end.
-
 %% Like ask/3, but the connection stays open, and belongs to the caller.
 -spec hold(Token :: binary(), epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, gen_tcp:socket(), term()} | {error, epmesh_session:failure()}.
@@ -165,7 +129,7 @@ open(Own, Token, Request, Check, Timeout) ->
             {Error, []}
     end.
 
-%% Chooses a peer as the session does: this host's if it is listed, and otherwise the first that
+%% Chooses a peer as the session does: this host's own, and otherwise the first listed one that
 %% welcomes this VM. Only that peer gets the request, so a write is never sent twice.
 first_welcome(Own, Token, Timeout) ->
     case epmesh_connector:peers() of
@@ -173,12 +137,14 @@ first_welcome(Own, Token, Timeout) ->
         Malformed -> Malformed
     end.
 
-%% If there is a session, it has already resolved the names.
+%% If there is a session, it has already looked for this host's peer.
 own_or_all(Peers) ->
-    Unresolved = [Peer || whereis(epmesh_sup) =:= undefined, Peer <- epmesh_connector:unresolved()],
-    case running_on_this_host(Unresolved) of
-        [] -> Peers;
-        Own -> Own
+    case whereis(epmesh_sup) =:= undefined andalso epmesh_situation:peer() =:= remote of
+        true ->
+            Listed = epmesh_own_peer:running_on_this_host(epmesh_connector:unresolved()),
+            hd([Some || [_ | _] = Some <- [Listed, epmesh_own_peer:at_epmd_port(), Peers]]);
+        false ->
+            Peers
     end.
 
 first_welcome([Last], Own, Token, Timeout) ->

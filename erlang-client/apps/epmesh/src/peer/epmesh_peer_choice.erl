@@ -50,7 +50,7 @@ has_others() ->
     {_First, Others} = first(),
     Others > 0.
 
-%% Restricts the list to these peers, which are on this host. Does nothing for [].
+%% Replaces the list with these peers, which are on this host. Does nothing for [].
 -spec use_own([epmesh_connector:peer()]) -> ok.
 use_own([]) -> ok;
 use_own(Peers) -> epmesh_shared_state:set_peers_on_host(Peers).

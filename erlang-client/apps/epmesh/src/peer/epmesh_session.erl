@@ -11,7 +11,7 @@
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
 -export([subscribe/1, unsubscribe/1, has_joined/0, check_soon/0, is_responsive/0]).
--export([use_own/1, move_to/1]).
+-export([follow_choice/0, move_to/1]).
 -export([callback_mode/0, init/1, handle_event/4, terminate/3]).
 
 -export_type([link/0, failure/0]).
@@ -104,10 +104,10 @@ check_soon() ->
 reconnect() ->
     gen_statem:cast(?MODULE, reconnect).
 
-%% Restricts the session to these listed peers, which are on this host. Does nothing for [].
--spec use_own([epmesh_connector:peer()]) -> ok.
-use_own(Peers) ->
-    _ = call({use_own, Peers}),
+%% Leaves the session's peer if epmesh_peer_choice now prefers another.
+-spec follow_choice() -> ok.
+follow_choice() ->
+    _ = call(follow_choice),
     ok.
 
 %% Moves the session to another listed peer. Later requests and connections go to that peer.
@@ -180,8 +180,7 @@ handle({call, From}, {request, Request, Timeout}, State, Data) ->
     ask(From, Request, Timeout, State, Data);
 handle(cast, {request, From, Request, Timeout}, State, Data) ->
     ask(From, Request, Timeout, State, Data);
-handle({call, From}, {use_own, Peers}, State, Data) ->
-    ok = epmesh_peer_choice:use_own(Peers),
+handle({call, From}, follow_choice, State, Data) ->
     follow_choice(From, State, Data);
 handle({call, From}, {move_to, Peer}, State, Data) ->
     ok = epmesh_peer_choice:move_to(Peer),
@@ -220,7 +219,7 @@ down(internal, start, _State, Data) ->
         [] ->
             connect(Data);
         Peers ->
-            Resolve = fun() -> exit({own, epmesh_exchange:running_on_this_host(Peers)}) end,
+            Resolve = fun() -> exit({own, epmesh_own_peer:running_on_this_host(Peers)}) end,
             {_Pid, Monitor} = spawn_monitor(Resolve),
             ok = announce({connecting, Monitor}, Data),
             {next_state, {connecting, Monitor}, Data}

@@ -5,6 +5,9 @@
 %% So it listens at the container's addresses too, but only for callers from the same address. On
 %% a host, that name may also have its own loopback address, such as Debian's 127.0.1.1.
 %%
+%% A peer (the epmesh daemon) that starts on this host needs the port, and asks for it by looking up
+%% a reserved name. Any local user can do that, so a node that is part of a mesh keeps the port.
+%%
 %% It never waits inside a callback, since a purge of old code kills a process that does.
 -module(epmesh_local_epmd).
 
@@ -21,11 +24,16 @@
 -define(FLAG_PREFIX, 1).
 -define(AF_INET, 2).
 
+-define(RELEASE_REQUEST, <<$z, "@epmesh-peer">>).
+
 %% The open connections. Each has either not sent its request yet (`asking`), or has registered a
 %% name, which is stored with the fields of its ALIVE2_REQ.
 -type clients() :: #{gen_tcp:socket() => asking | {Name :: binary(), Fields :: binary()}}.
 
-%% Serves until the caller exits. If two nodes try at once, the node that binds 127.0.0.1 wins.
+-record(state, {owner :: pid(), listeners :: [gen_tcp:socket()], clients = #{} :: clients()}).
+
+%% Serves until the caller exits, or until a peer gets the port. The caller then receives
+%% {epmesh_local_epmd, released}. If two nodes try at once, the node that binds 127.0.0.1 wins.
 %% Failures to bind other addresses, such as ::1 without IPv6, are ignored, because no client can
 %% use those addresses either.
 -spec start_link(Host :: binary(), inet:port_number()) -> ok | {error, term()}.
@@ -36,7 +44,8 @@ start_link(Host, Port) ->
             Named = [A || {127, _, _, _} = A <- epmesh_this_host:in_hosts_file(Host)],
             Addresses = lists:usort([{0, 0, 0, 0, 0, 0, 0, 1} | Own ++ Named]) -- [{127, 0, 0, 1}],
             Others = [L || A <- Addresses, {ok, L} <- [listen(A, Port)]],
-            {ok, _} = gen_server:start_link(?MODULE, [First | Others], []),
+            State = #state{owner = self(), listeners = [First | Others]},
+            {ok, _} = gen_server:start_link(?MODULE, State, []),
             ok;
         {error, _} = Error ->
             Error
@@ -62,41 +71,62 @@ only_from({A, B, C, D}, {unix, linux}) when A =/= 127 ->
 only_from(_Address, _System) ->
     [].
 
--spec init([gen_tcp:socket()]) -> {ok, clients()}.
-init(Listeners) ->
+-spec init(#state{}) -> {ok, #state{}}.
+init(#state{listeners = Listeners} = State) ->
     lists:foreach(fun accept/1, Listeners),
-    {ok, #{}}.
+    {ok, State}.
 
-handle_call(_, _From, Clients) ->
-    {reply, {error, badarg}, Clients}.
+handle_call(_, _From, State) ->
+    {reply, {error, badarg}, State}.
 
-handle_cast(_, Clients) ->
-    {noreply, Clients}.
+handle_cast(_, State) ->
+    {noreply, State}.
 
-handle_info({inet_async, Listener, _, {ok, Socket}}, Clients) ->
+handle_info({inet_async, _Listener, _, {error, closed}}, State) ->
+    {stop, shutdown, State};
+handle_info(Message, #state{clients = Clients} = State) ->
+    case must_release(Message) of
+        true -> release(State);
+        false -> {noreply, State#state{clients = handle(Message, Clients)}}
+    end.
+
+must_release({tcp, _Socket, ?RELEASE_REQUEST}) ->
+    case epmesh_shared_state:name_status() of
+        {_, member} -> false;
+        {_, {published, _}} -> false;
+        _ -> not epmesh_shared_state:may_register()
+    end;
+must_release(_Message) ->
+    false.
+
+%% The peer's connection closes with this process, so the port is free when the peer notices that.
+release(#state{owner = Owner, listeners = Listeners} = State) ->
+    lists:foreach(fun gen_tcp:close/1, Listeners),
+    Owner ! {?MODULE, released},
+    {stop, normal, State}.
+
+handle({inet_async, Listener, _, {ok, Socket}}, Clients) ->
     true = inet_db:register_socket(Socket, inet_tcp),
     ok = accept(Listener),
-    {noreply, admit(Socket, Clients)};
-handle_info({inet_async, _Listener, _, {error, closed}}, Clients) ->
-    {stop, shutdown, Clients};
-handle_info({inet_async, Listener, _, {error, _OutOfDescriptors}}, Clients) ->
+    admit(Socket, Clients);
+handle({inet_async, Listener, _, {error, _OutOfDescriptors}}, Clients) ->
     ok = accept_later(Listener),
-    {noreply, Clients};
-handle_info({accept, Listener}, Clients) ->
+    Clients;
+handle({accept, Listener}, Clients) ->
     ok = accept(Listener),
-    {noreply, Clients};
-handle_info({tcp, Socket, Request}, Clients) when map_get(Socket, Clients) =:= asking ->
+    Clients;
+handle({tcp, Socket, Request}, Clients) when map_get(Socket, Clients) =:= asking ->
     %% EPMD responses have no length prefix. If setopts fails, sending fails too.
     _ = inet:setopts(Socket, [{packet, raw}]),
-    {noreply, answer(Request, Socket, Clients)};
-handle_info({too_late, Socket}, Clients) when map_get(Socket, Clients) =:= asking ->
-    {noreply, close(Socket, Clients)};
-handle_info({Event, Socket, _}, Clients) when Event =:= tcp; Event =:= tcp_error ->
-    {noreply, close(Socket, Clients)};
-handle_info({tcp_closed, Socket}, Clients) ->
-    {noreply, close(Socket, Clients)};
-handle_info(_, Clients) ->
-    {noreply, Clients}.
+    answer(Request, Socket, Clients);
+handle({too_late, Socket}, Clients) when map_get(Socket, Clients) =:= asking ->
+    close(Socket, Clients);
+handle({Event, Socket, _}, Clients) when Event =:= tcp; Event =:= tcp_error ->
+    close(Socket, Clients);
+handle({tcp_closed, Socket}, Clients) ->
+    close(Socket, Clients);
+handle(_, Clients) ->
+    Clients.
 
 %% Uses OTP's internal prim_inet, because gen_tcp has no asynchronous accept.
 accept(Listener) ->

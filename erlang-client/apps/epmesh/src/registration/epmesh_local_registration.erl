@@ -1,6 +1,7 @@
 %% Keeps a node in a container, or on a host without a peer, registered with the epmd on its
 %% loopback, so that local tools find it. If there is no epmd, this node serves as one
-%% (epmesh_local_epmd).
+%% (epmesh_local_epmd). If a peer (the epmesh daemon) takes that port, the host has its own peer
+%% after all, and the session moves there.
 -module(epmesh_local_registration).
 
 -behaviour(gen_server).
@@ -15,6 +16,8 @@
     retry :: reference() | undefined,
     %% Whether the last registration was with Erlang's own epmd, and not with one inside a node.
     had_erlangs_epmd = false :: boolean(),
+    %% When this node's epmd gave its port to a starting peer.
+    released_at :: integer() | undefined,
     closed_at :: integer() | undefined
 }).
 
@@ -42,6 +45,8 @@ handle_cast(register, State) ->
 
 handle_info({tcp_closed, Socket}, #state{socket = Socket} = State) ->
     {noreply, retry_after(ms(local_again), State#state{closed_at = now_ms()})};
+handle_info({epmesh_local_epmd, released}, State) ->
+    {noreply, State#state{released_at = now_ms()}};
 handle_info({timeout, Timer, retry}, #state{retry = Timer} = State) ->
     {noreply, attempt(epmesh_self:listener(), may_replace_epmd(State), State)};
 handle_info(_, State) ->
@@ -56,17 +61,11 @@ begin_registration(#state{socket = undefined, retry = undefined} = State) ->
             State;
         Listener ->
             {ok, Peers} = epmesh_connector:peers(),
-            %% With a peer (the epmesh daemon) on its host, the node must never bind the EPMD port,
-            %% not even while that peer is down.
-            Own = epmesh_connector:resolving_to_this_host(Peers),
-            %% Registering with a peer on loopback would give this node a second entry in the mesh.
-            case Own =/= [] orelse epmesh_exchange:has_peer_at(epmesh_connector:epmd_port()) of
-                true ->
-                    ok = epmesh_shared_state:set_on_host(),
-                    ok = epmesh_session:use_own(Own),
-                    State;
-                false ->
-                    attempt(Listener, true, State)
+            %% If EPMESH_PEER names this host, the node must never bind the EPMD port, not even
+            %% while the peer is down.
+            case epmesh_connector:resolving_to_this_host(Peers) of
+                [] -> attempt(Listener, true, State);
+                Own -> use_own(Own)
             end
     end;
 begin_registration(State) ->
@@ -76,32 +75,51 @@ begin_registration(State) ->
 %% needs the port, and which unlike this node answers other hosts. A host in the peer's
 %% register-allow cannot be told from a container, where nothing restarts an epmd. So Erlang's epmd
 %% is replaced only if it has stayed away.
-may_replace_epmd(#state{had_erlangs_epmd = HadErlangs, closed_at = ClosedAt}) ->
-    MayReturn = HadErlangs andalso now_ms() - ClosedAt < ms(epmd_restart),
+may_replace_epmd(#state{had_erlangs_epmd = HadErlangs, closed_at = ClosedAt} = State) ->
+    MayReturn = HadErlangs andalso is_recent(ClosedAt),
     IsContainer = epmesh_situation:peer() =:= remote andalso epmesh_shared_state:may_register(),
-    (IsContainer andalso not MayReturn) orelse
-        lists:member({start_epmd, ["false"]}, init:get_arguments()).
+    HasNoEpmd = lists:member({start_epmd, ["false"]}, init:get_arguments()),
+    not is_recent(State#state.released_at) andalso
+        ((IsContainer andalso not MayReturn) orelse HasNoEpmd).
+
+is_recent(Time) -> is_integer(Time) andalso now_ms() - Time < ms(epmd_restart).
 
 attempt(undefined, _MayServe, _State) ->
     #state{};
-attempt(#{node := Node, port := Port}, MayServe, State) ->
+attempt(#{node := Node} = Listener, MayServe, State) ->
     case connect(Node, MayServe) of
+        %% Registering with a peer would give this node a second entry in the mesh. The probe comes
+        %% after the connection, so that a peer cannot take the port between the two.
         {ok, Socket} ->
-            Own = #{node => Node, port => Port, highest => 6, lowest => 5},
-            _ = gen_tcp:send(Socket, epmesh_alive:request(Own, epmesh_container:extra(Node))),
-            case is_granted(Socket, <<>>) andalso inet:setopts(Socket, [{active, true}]) =:= ok of
-                true ->
-                    #state{socket = Socket, had_erlangs_epmd = epmesh_container:has_erlangs_epmd()};
-                false ->
-                    ok = gen_tcp:close(Socket),
-                    retry_after(ms(register_again), State)
-            end;
+            Holder = epmesh_own_peer:probe(epmesh_connector:epmd_port()),
+            register_at(Holder, Socket, Listener, State);
         %% The next tool starts an epmd, and must find this node there.
         {error, econnrefused} when not MayServe ->
             retry_after(ms(poll), State);
         {error, _} ->
             retry_after(ms(register_again), State)
     end.
+
+register_at(other, Socket, #{node := Node, port := Port} = Listener, State) ->
+    Own = #{node => Node, port => Port, highest => 6, lowest => 5},
+    _ = gen_tcp:send(Socket, epmesh_alive:request(Own, epmesh_container:extra(Node))),
+    case is_granted(Socket, <<>>) andalso inet:setopts(Socket, [{active, true}]) =:= ok of
+        true ->
+            #state{socket = Socket, had_erlangs_epmd = epmesh_container:has_erlangs_epmd()};
+        false ->
+            register_at(unknown, Socket, Listener, State)
+    end;
+register_at(peer, Socket, _Listener, _State) ->
+    ok = gen_tcp:close(Socket),
+    use_own([epmesh_connector:default()]);
+register_at(unknown, Socket, _Listener, State) ->
+    ok = gen_tcp:close(Socket),
+    retry_after(ms(register_again), State).
+
+use_own(Peers) ->
+    ok = epmesh_peer_choice:use_own(Peers),
+    ok = epmesh_session:follow_choice(),
+    #state{}.
 
 connect(Node, MayServe) ->
     case epmesh_container:connect() of

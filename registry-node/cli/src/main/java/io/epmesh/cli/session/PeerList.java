@@ -7,59 +7,52 @@ import io.epmesh.cli.command.EndpointArgument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
-/// The peers of `EPMESH_PEER`, of which those on this host have priority, as in the Erlang client.
+/// The peers that a command can ask. This host's own come first, as in the Erlang client.
 ///
-/// @param own the peers on this host, in the order of the list
-/// @param all all peers, in the order of the list
+/// @param own the peers on this host
+/// @param all the peers of `EPMESH_PEER`, in the order of the list
 record PeerList(List<EndpointArgument> own, List<EndpointArgument> all) {
-    /// Finds this host's peers, whether they run or not. Names are resolved only if the choice
-    /// depends on that.
+    /// Finds this host's peers: those that the list names, or else the one that runs at the EPMD
+    /// port. DNS may be silent, so a name is resolved only if a peer of this host runs at another
+    /// port than that, and only until that peer's name is found.
     ///
     /// @param resolver returns the address of a host name
-    static PeerList of(List<EndpointArgument> all, Function<String, Optional<String>> resolver) {
-        return find(all, (peer, _) -> resolvesToOwn(host(peer), resolver));
-    }
-
-    /// Like [#of], but resolves a name only if a peer of this host runs at its port, and only until
-    /// that peer's name is found. DNS may be silent.
-    ///
-    /// @param runsHere whether a peer of this host runs at a listed peer's port
+    /// @param runsAt whether a peer runs at a port of this host
     static PeerList ofRunning(
             List<EndpointArgument> all,
+            int epmdPort,
             Function<String, Optional<String>> resolver,
-            Predicate<EndpointArgument> runsHere) {
-        return find(
-                all,
-                (peer, found) ->
-                        found.stream().noneMatch(it -> it.port().equals(peer.port()))
-                                && Addresses.parseLenient(host(peer)).isEmpty()
-                                && runsHere.test(peer)
-                                && resolvesToOwn(host(peer), resolver));
-    }
-
-    /// @param isOwn whether a peer is on this host, given those that were found before it
-    private static PeerList find(
-            List<EndpointArgument> all,
-            BiPredicate<EndpointArgument, List<EndpointArgument>> isOwn) {
-        if (all.size() == 1) {
-            return new PeerList(List.of(), all);
-        }
+            IntPredicate runsAt) {
         List<EndpointArgument> known = all.stream().filter(it -> isKnownAsOwn(host(it))).toList();
         if (!known.isEmpty()) {
             return new PeerList(known, all);
         }
         List<EndpointArgument> found = new ArrayList<>();
         for (EndpointArgument peer : all) {
-            if (isOwn.test(peer, found)) {
+            int port = peer.port().orElseThrow();
+            if (port != epmdPort
+                    && found.stream().noneMatch(it -> it.port().equals(peer.port()))
+                    && Addresses.parseLenient(host(peer)).isEmpty()
+                    && runsAt.test(port)
+                    && resolvesToOwn(host(peer), resolver)) {
                 found.add(peer);
             }
         }
+        if (found.isEmpty() && runsAt.test(epmdPort)) {
+            found.add(new EndpointArgument(Optional.empty(), Optional.of(epmdPort)));
+        }
         return new PeerList(List.copyOf(found), all);
+    }
+
+    /// If no peer runs on this host, finds the listed ones that belong to it but are down.
+    PeerList orStopped(Function<String, Optional<String>> resolver) {
+        return own.isEmpty() && all.size() > 1
+                ? new PeerList(all.stream().filter(it -> isOwn(it, resolver)).toList(), all)
+                : this;
     }
 
     /// Whether a peer is on this host. Its name is resolved if that is needed.

@@ -44,10 +44,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The options of all commands that contact a peer: which peer, and the output format.
 ///
-/// A command that reads finds its peer as the Erlang client does: at `EPMESH_VIA`, among those of
-/// `EPMESH_PEER`, or on this host. Changes ignore `EPMESH_VIA`. A forwarded port looks like
-/// loopback, so they would send this host's token to another mesh, and `leave` would stop a
-/// server's peer.
+/// A command that reads finds its peer as the Erlang client does: at `EPMESH_VIA`, on this host, or
+/// among those of `EPMESH_PEER`. Changes ignore `EPMESH_VIA`. A forwarded port looks like loopback,
+/// so they would send this host's token to another mesh, and `leave` would stop a server's peer.
 public final class PeerOptions {
     private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -137,7 +136,7 @@ public final class PeerOptions {
     }
 
     /// Opens a read-only session with the peer that a node with this environment would ask about
-    /// `node`. If this host's peer is listed, no other is tried.
+    /// `node`. If this host has a peer, no other is tried.
     public MeshClient connectAsNode(String node)
             throws ConfigurationException, MeshClientException {
         if (isForwarded()) {
@@ -311,8 +310,7 @@ public final class PeerOptions {
     }
 
     /// Opens a read-only session with the peer at which this host's nodes register, so never at a
-    /// forwarded port. If this host's peer is listed, no other is tried, because a node would not
-    /// use it.
+    /// forwarded port. If this host has a peer, no other is tried, because a node would not use it.
     ///
     /// @param timeout for the whole session
     public MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
@@ -431,13 +429,14 @@ public final class PeerOptions {
     private PeerList peers(Sources sources) throws ConfigurationException {
         return PeerList.ofRunning(
                 EndpointArgument.ofPeers(sources, terminal.environment()),
+                EndpointArgument.epmdPort(sources),
                 resolver(),
-                this::runsHere);
+                this::runsAt);
     }
 
-    private boolean runsHere(EndpointArgument peer) {
+    private boolean runsAt(int port) {
         Duration timeout = timing().limit(OTHER_PEER_TIMEOUT);
-        try (MeshClient _ = connectHere(peer.port().orElseThrow(), timeout)) {
+        try (MeshClient _ = connectHere(port, timeout)) {
             return true;
         } catch (MeshClientException noPeer) {
             return false;
@@ -447,7 +446,7 @@ public final class PeerOptions {
     /// Opens a session at a port of this host, to see whether a peer runs there. A host with
     /// `EPMESH_PEER` usually has Erlang's epmd instead, which would log the request as garbage.
     private MeshClient connectHere(int port, Duration timeout) throws MeshClientException {
-        if (terminal.environment().containsKey("EPMESH_PEER") && ErlangsEpmd.holds(port)) {
+        if (terminal.environment().containsKey("EPMESH_PEER") && ErlangsEpmd.holds(port, timeout)) {
             throw new MeshClientException.Unreachable("Erlang's epmd has port " + port);
         }
         return MeshClient.connect(loopback(), port, timeout);
@@ -465,7 +464,7 @@ public final class PeerOptions {
     }
 
     private PeerList peersRunningOrNot() throws ConfigurationException {
-        return PeerList.of(EndpointArgument.ofPeers(sources(), terminal.environment()), resolver());
+        return peers(sources()).orStopped(resolver());
     }
 
     private Function<String, Optional<String>> resolver() {

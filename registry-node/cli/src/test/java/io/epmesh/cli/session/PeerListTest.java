@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 final class PeerListTest {
@@ -15,6 +16,22 @@ final class PeerListTest {
     private static final EndpointArgument HERE = peer("here.test");
     private static final EndpointArgument FAR = peer("far.test");
     private static final EndpointArgument UNKNOWN = peer("unknown.test");
+
+    private static final Function<String, Optional<String>> NO_DNS =
+            host -> {
+                throw new AssertionError("resolved " + host);
+            };
+
+    @Test
+    void peerAtTheEpmdPort_comesFirst_whateverIsListed() {
+        var local = new EndpointArgument(Optional.empty(), Optional.of(4369));
+        for (List<EndpointArgument> listed : List.of(List.of(FAR), List.of(FAR, HERE))) {
+            PeerList peers = PeerList.ofRunning(listed, 4369, NO_DNS, _ -> true).orStopped(NO_DNS);
+
+            assertThat(peers.ownOrAll()).containsExactly(local);
+            assertThat(peers.ownFirst()).startsWith(local, FAR);
+        }
+    }
 
     @Test
     void name_thatResolvesToThisHost_hasPriority() {
@@ -32,24 +49,15 @@ final class PeerListTest {
     @Test
     void ownAddress_needsNoResolver() {
         PeerList peers =
-                PeerList.of(
-                        List.of(FAR, peer("127.0.0.1")),
-                        host -> {
-                            throw new AssertionError("resolved " + host);
-                        });
+                PeerList.ofRunning(List.of(FAR, peer("127.0.0.1")), 4369, NO_DNS, _ -> true)
+                        .orStopped(NO_DNS);
 
         assertThat(peers.ownOrAll()).containsExactly(peer("127.0.0.1"));
     }
 
     @Test
     void name_thatCannotBeARunningPeerOfThisHost_isNotResolved() {
-        PeerList peers =
-                PeerList.ofRunning(
-                        List.of(FAR, HERE),
-                        host -> {
-                            throw new AssertionError("resolved " + host);
-                        },
-                        _ -> false);
+        PeerList peers = PeerList.ofRunning(List.of(FAR, HERE), 5369, NO_DNS, _ -> false);
 
         assertThat(peers.ownFirst()).containsExactly(FAR, HERE);
     }
@@ -62,6 +70,7 @@ final class PeerListTest {
         PeerList peers =
                 PeerList.ofRunning(
                         List.of(FAR, HERE, UNKNOWN, second),
+                        5369,
                         host -> {
                             asked.add(host);
                             return Optional.ofNullable(DNS.get(host));
@@ -73,7 +82,8 @@ final class PeerListTest {
     }
 
     private static PeerList resolved(EndpointArgument... peers) {
-        return PeerList.of(List.of(peers), host -> Optional.ofNullable(DNS.get(host)));
+        return PeerList.ofRunning(List.of(peers), 4369, NO_DNS, _ -> false)
+                .orStopped(host -> Optional.ofNullable(DNS.get(host)));
     }
 
     private static EndpointArgument peer(String host) {

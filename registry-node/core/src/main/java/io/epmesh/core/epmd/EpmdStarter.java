@@ -45,6 +45,11 @@ public final class EpmdStarter {
     /// How many epmds may take the port and be ended during one start.
     private static final int MAX_COMPETING_EPMDS = 5;
 
+    /// An epmd inside a node gives up its port if this name is looked up. Others do not find it.
+    private static final NodeName RELEASE_REQUEST = new NodeName("@epmesh-peer");
+
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
+
     private final Configuration configuration;
     private final DistributionHandshake handshake;
 
@@ -120,11 +125,21 @@ public final class EpmdStarter {
         for (int i = 0;
                 i < MAX_COMPETING_EPMDS
                         && result instanceof StartResult.AddressInUse
-                        && endCompetingEpmd(port);
+                        && (isReleasedByNode() || endCompetingEpmd(port));
                 i++) {
             result = listen(port, List.of());
         }
         return started(result);
+    }
+
+    /// A node with the Erlang client serves the port if it has found neither a peer nor an epmd. It
+    /// closes the port, and then this connection without an answer.
+    private boolean isReleasedByNode() {
+        InetSocketAddress port =
+                new InetSocketAddress(Addresses.LOOPBACK_V4, configuration.epmd().port());
+        return !EpmdServer.inheritsSockets()
+                && new EpmdClient(port, RELEASE_TIMEOUT).lookup(RELEASE_REQUEST)
+                        instanceof EpmdResult.Ignored;
     }
 
     private boolean endCompetingEpmd(int port) throws InterruptedException {
@@ -149,6 +164,7 @@ public final class EpmdStarter {
     }
 
     private Optional<EpmdServer> takeOver() throws InterruptedException, IOException {
+        boolean _ = isReleasedByNode();
         return switch (TakeoverCheck.prepare(configuration, handshake)) {
             case TakeoverCheck.Refused(String sentence) -> {
                 LOG.log(Level.ERROR, sentence);
