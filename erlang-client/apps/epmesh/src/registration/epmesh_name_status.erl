@@ -46,6 +46,7 @@ set_problems(Owner, Problems) ->
 
 init([]) ->
     _ = erlang:send_after(ms(name_check), self(), check),
+    _ = erlang:send_after(ms(connect_again), self(), check_conflict),
     {ok, booting}.
 
 handle_call(belongs, _From, State) ->
@@ -68,6 +69,10 @@ handle_info(check, State) ->
         false ->
             {noreply, booting}
     end;
+handle_info(check_conflict, State) ->
+    _ = erlang:send_after(ms(connect_again), self(), check_conflict),
+    ok = check_conflict(epmesh_registration:info(), epmesh_shared_state:name_status()),
+    {noreply, State};
 handle_info(_, State) ->
     {noreply, State}.
 
@@ -101,6 +106,20 @@ check(#{node := Node} = Listener) ->
         false -> report(Before, Now, Node)
     end,
     holds_name(Now).
+
+%% A node that holds its name may be in conflict with its own mapping. The conflict ends when the
+%% peer finds the node at the mapped endpoint.
+-spec check_conflict(Registration :: map(), {epmesh_self:listener(), status()} | none) -> ok.
+check_conflict(#{registered := mesh}, {#{node := Node}, Status}) ->
+    case holds_name(Status) andalso epmesh_directory:lookup_at_peer(Node) of
+        {ok, #{conflicting := true}} ->
+            _ = check_mapping(),
+            ok;
+        _ ->
+            ok
+    end;
+check_conflict(_Registration, _Status) ->
+    ok.
 
 holds_name({published, _}) -> true;
 holds_name(Status) -> Status =:= member.
@@ -172,12 +191,16 @@ by_peers_check(Endpoint, {mapped, Endpoint, CheckedAt} = Before) ->
         false -> by_peers_check(Endpoint, unknown)
     end;
 by_peers_check(Endpoint, Before) ->
-    Request = {check_mapping, epmesh_self:name(), erlang:system_info(creation)},
-    case request_if(is_alive(), Request, ms(request)) of
+    case check_mapping() of
         not_asked -> Before;
         {ok, {leads_here, true}} -> {published, Endpoint};
         _ElsewhereOrUnknown -> {mapped, Endpoint, now_ms()}
     end.
+
+-spec check_mapping() -> not_asked | {ok | error, term()}.
+check_mapping() ->
+    Request = {check_mapping, epmesh_self:name(), erlang:system_info(creation)},
+    request_if(is_alive(), Request, ms(request)).
 
 request_if(true, Request, Timeout) -> epmesh_session:request(Request, Timeout);
 request_if(false, _Request, _Timeout) -> not_asked.
@@ -233,6 +256,10 @@ by_winner(_, _Peer, _Before) ->
 
 report(Before, {published, _}, Node) ->
     report(Before, member, Node);
+report({published, _}, member, _Node) ->
+    ok;
+report(member, member, _Node) ->
+    ok;
 report(unknown, member, Node) ->
     ok = report_family(epmesh_self:listener(), epmesh_directory:lookup_at_peer(Node)),
     report_unreachable(Node);

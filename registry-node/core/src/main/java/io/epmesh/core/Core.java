@@ -25,6 +25,7 @@ import io.epmesh.core.session.MeshSessions;
 import io.epmesh.core.session.SessionAccess;
 import io.epmesh.core.session.SessionHooks;
 import io.epmesh.epmd.EpmdServer;
+import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.netty.channel.Channel;
 import java.io.IOException;
@@ -157,6 +158,11 @@ public final class Core implements ReplicatedMesh.ThisPeer {
                 pending,
                 new MappingCheck(registry.handshake()),
                 this);
+    }
+
+    @Override
+    public boolean publishAt(NodeName node, InetSocketAddress endpoint) {
+        return registry.nodes().publishAt(node, endpoint);
     }
 
     private Welcome welcome() {

@@ -8,6 +8,7 @@ import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry.HostIs;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
@@ -100,6 +101,19 @@ public record PublishedNode(
 
     public Optional<String> address() {
         return addresses.address();
+    }
+
+    /// {@return a copy for a node that is reached at another address and port}
+    public PublishedNode at(InetSocketAddress endpoint) {
+        return new PublishedNode(
+                name,
+                host,
+                new NodeAddresses(
+                        Optional.of(endpoint.getAddress().getHostAddress()), Optional.empty()),
+                new EpmdFields(endpoint.getPort(), epmd.nodeType(), epmd.protocol(), epmd.extra()),
+                creation,
+                since,
+                flags);
     }
 
     public boolean has(Flag flag) {

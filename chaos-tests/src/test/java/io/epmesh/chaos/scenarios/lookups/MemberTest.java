@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /// A node on h3, which has no peer, in the cases that have no counterpart in plain Erlang. No host
 /// is in DNS.
@@ -424,6 +425,69 @@ final class MemberTest {
 
         assertThat(db.eval("epmesh_name_status:belongs().")).isEqualTo("true");
         assertThat(db.logged()).noneMatch(it -> it.contains("is taken"));
+    }
+
+    /// The member connects from 10.213.77.3, and listens at port 9100. Here h2 is a container.
+    @ParameterizedTest
+    @ValueSource(strings = {"10.213.77.33:9100", "10.213.77.33:19100", "10.213.77.3:19100"})
+    void registeredMember_mappedAtAnotherEndpoint_hasNoConflict_andResumes(String mapped)
+            throws Exception {
+        shell(
+                h3,
+                """
+                ip address add 10.213.77.33/24 dev eth0 &&
+                iptables -w -t nat -A PREROUTING -p tcp --dport 19100 -j REDIRECT --to-ports 9100
+                """);
+        Peer peer = startRelayForAll();
+        h1.epmesh("add-node", "db@h3", mapped).orFail();
+        ErlangNode _ = member(h3, "db", FIXED_PORT);
+        awaitSoleRegistrationAt(mapped);
+        ErlangNode app = member(hosts.host(2), "app", "");
+        assertThat(app.reaches("db@h3")).isTrue();
+        String connection = app.eval("nodes(visible, #{connection_id => true}).");
+
+        peer.stop();
+        peer.restart();
+
+        awaitSoleRegistrationAt(mapped);
+        assertThat(app.eval("erpc:call(db@h3, erlang, node, []).")).isEqualTo("db@h3");
+        assertThat(app.eval("nodes(visible, #{connection_id => true}).")).isEqualTo(connection);
+    }
+
+    @Test
+    void registeredCopy_withTheNameAndPortOfAMappedNode_losesToTheMapping() throws Exception {
+        Peer _ = startRelayForAll();
+        map("db@h3", h3.address());
+        Process _ = startEpmd();
+        ErlangNode _ = ErlangNode.start(h3, "db", 9100, "-hidden");
+        ErlangNode copy = member(hosts.host(2), "db@h3", FIXED_PORT);
+
+        awaitLog(copy, "where the peer does not find this node");
+        JsonNode winner = h1.api("nodes/db@h3");
+        assertThat(winner.path("source").asString()).isEqualTo("mapping");
+        assertThat(winner.path("conflicting").asBoolean()).isTrue();
+    }
+
+    /// Starts the peer of h1, with which the nodes of h2 and h3 register.
+    private Peer startRelayForAll() throws IOException {
+        String settings = "gossip-address = %s\nrelay = module\nregister-allow = %s,%s";
+        Peer peer =
+                Peer.start(
+                        h1,
+                        settings.formatted(h1.address(), hosts.host(2).address(), h3.address()));
+        peer.awaitHttp();
+        return peer;
+    }
+
+    private void awaitSoleRegistrationAt(String endpoint) {
+        eventually()
+                .untilAsserted(() -> {
+                    JsonNode entry = h1.api("nodes/db@h3");
+                    assertThat(entry.path("source").asString()).isEqualTo("live");
+                    assertThat(entry.path("conflicting").asBoolean()).isFalse();
+                    assertThat(entry.path("address").asString() + ":" + entry.path("port").asInt())
+                            .isEqualTo(endpoint);
+                });
     }
 
     /// Waits until the node is registered at `owner`, and `observer` lists only that entry.

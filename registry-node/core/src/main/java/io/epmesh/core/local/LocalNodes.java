@@ -21,6 +21,7 @@ import io.epmesh.names.PublishedNode.EpmdFields;
 import io.epmesh.names.PublishedNode.Flag;
 import io.epmesh.names.PublishedNode.NodeAddresses;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -44,7 +45,20 @@ public final class LocalNodes {
     ///
     /// @param asked completes when the first probe for the node's full name has ended, or none is
     ///   needed
-    private record Node(long id, PublishedNode published, CompletableFuture<Void> asked) {}
+    /// @param mapped where the node is listed instead of its own endpoint; see [#publishAt]
+    private record Node(
+            Registration registration,
+            PublishedNode own,
+            CompletableFuture<Void> asked,
+            Optional<InetSocketAddress> mapped) {
+        long id() {
+            return registration.id();
+        }
+
+        PublishedNode published() {
+            return mapped.map(own::at).orElse(own);
+        }
+    }
 
     /// @param entries of the nodes and the description, as published
     private record State(
@@ -176,7 +190,10 @@ public final class LocalNodes {
                 before.map(Node::asked)
                         .filter(it -> !it.isDone())
                         .orElseGet(CompletableFuture::new);
-        Node after = new Node(id, published(node, host), asked);
+        Optional<InetSocketAddress> mapped =
+                before.filter(it -> it.registration().equals(node.registration()))
+                        .flatMap(Node::mapped);
+        Node after = new Node(node.registration(), published(node, host), asked, mapped);
         state.updateAndGet(s -> s.plus(after));
         if (!before.map(Node::published).equals(Optional.of(after.published()))) {
             onChange.run();
@@ -185,6 +202,34 @@ public final class LocalNodes {
             asked.complete(null);
         }
         return node(node.name().value()).equals(Optional.of(after));
+    }
+
+    /// Lists a node of another host at the endpoint of its mapping, until it registers again. Its
+    /// source address may be of no use to callers, and would look like a second node of that name.
+    ///
+    /// @return false if the node or the endpoint is on this host, where the registration says best
+    ///   how to reach the node
+    public boolean publishAt(NodeName name, InetSocketAddress mapped) {
+        Optional<Node> moved =
+                node(name.value())
+                        .filter(it -> !isHere(it.registration().source()))
+                        .filter(_ -> !isHere(mapped.getAddress()))
+                        .map(it ->
+                                new Node(
+                                        it.registration(),
+                                        it.own(),
+                                        it.asked(),
+                                        Optional.of(mapped)));
+        moved.ifPresent(it -> {
+            state.updateAndGet(s -> s.plus(it));
+            onChange.run();
+        });
+        return moved.isPresent() && moved.equals(node(name.value()));
+    }
+
+    private boolean isHere(InetAddress address) {
+        return OwnAddresses.contains(address)
+                || PeerAddresses.of(state.get().description()).contains(address);
     }
 
     public void remove(NodeName name) {

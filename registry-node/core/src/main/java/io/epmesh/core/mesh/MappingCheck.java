@@ -9,6 +9,7 @@ import io.epmesh.names.table.NameTable;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -23,16 +24,25 @@ public record MappingCheck(DistributionHandshake handshake) {
     /// @param source the address from which it has connected to this peer
     public record Client(FullName node, long creation, InetAddress source) {}
 
+    /// @param proved the mapping's endpoint, if the node there has shown the client's creation
+    public record Result(boolean leadsToClient, Optional<InetSocketAddress> proved) {
+        public static Result unproved(boolean leadsToClient) {
+            return new Result(leadsToClient, Optional.empty());
+        }
+    }
+
     /// {@return a stage that completes by the deadline of a handshake}
-    CompletionStage<Boolean> leadsTo(Client client, NameTable now) {
+    CompletionStage<Result> leadsTo(Client client, NameTable now) {
         Optional<NodeEntry> mapping =
-                now.lookup(client.node()).filter(it -> it.source() == NodeEntry.Source.MAPPING);
+                now.entries(client.node()).stream()
+                        .filter(it -> it.source() == NodeEntry.Source.MAPPING)
+                        .findFirst();
         // A loopback address means the client's own host, and not this one.
         Optional<InetAddress> address =
                 mapping.flatMap(it -> Addresses.parse(it.address()))
                         .filter(it -> !it.isLoopbackAddress());
         if (address.isEmpty()) {
-            return CompletableFuture.completedStage(false);
+            return CompletableFuture.completedStage(Result.unproved(false));
         }
         boolean isSameAddress = address.get().equals(client.source());
         boolean mayProbe =
@@ -41,26 +51,29 @@ public record MappingCheck(DistributionHandshake handshake) {
                                 .filter(self -> self.asksNodes())
                                 .isPresent();
         if (!mayProbe) {
-            return CompletableFuture.completedStage(isSameAddress);
+            return CompletableFuture.completedStage(Result.unproved(isSameAddress));
         }
         var target = new InetSocketAddress(address.get(), mapping.orElseThrow().port());
         return handshake
                 .ask(target, NodeEntry.Protocol.UNREGISTERED.highestVersion())
-                .thenApply(result -> isClient(result, client, isSameAddress));
+                .thenApply(reply -> result(reply, client, target));
     }
 
-    private static boolean isClient(HandshakeResult result, Client client, boolean isSameAddress) {
-        return switch (result) {
-            case HandshakeResult.Identified(var name, var creation, _) ->
-                    name.equals(client.node().toString())
-                            && (creation.isPresent()
-                                    ? creation.getAsLong() == client.creation()
-                                    : isSameAddress);
-            case HandshakeResult.Encrypted _, HandshakeResult.NotAllowed _ -> isSameAddress;
+    private static Result result(HandshakeResult reply, Client client, InetSocketAddress target) {
+        boolean isSameAddress = target.getAddress().equals(client.source());
+        return switch (reply) {
+            case HandshakeResult.Identified(var name, var creation, _) -> {
+                boolean hasName = name.equals(client.node().toString());
+                yield hasName && creation.equals(OptionalLong.of(client.creation()))
+                        ? new Result(true, Optional.of(target))
+                        : Result.unproved(hasName && creation.isEmpty() && isSameAddress);
+            }
+            case HandshakeResult.Encrypted _, HandshakeResult.NotAllowed _ ->
+                    Result.unproved(isSameAddress);
             case HandshakeResult.Accepts _,
                     HandshakeResult.Refused _,
                     HandshakeResult.OutOfSockets _ ->
-                    false;
+                    Result.unproved(false);
         };
     }
 }

@@ -11,6 +11,7 @@ import io.epmesh.base.system.SystemResolver;
 import io.epmesh.core.lookup.Lookup;
 import io.epmesh.core.lookup.Resolution;
 import io.epmesh.core.lookup.Resolver;
+import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.MappingGrowth;
@@ -40,6 +41,7 @@ import io.epmesh.names.table.MappingChanges;
 import io.epmesh.names.table.NameCounts;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.names.watch.NameHistory;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -96,6 +98,9 @@ public final class ReplicatedMesh implements Mesh {
 
         /// Whether this peer has started a mesh because the other hosts in `join` had no peer.
         boolean hasStartedFirst();
+
+        /// See [Mesh#publishAt].
+        boolean publishAt(NodeName node, InetSocketAddress endpoint);
 
         /// Called when this peer has left the mesh.
         void left();
@@ -162,8 +167,13 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<Boolean> mappingLeadsTo(MappingCheck.Client client) {
+    public CompletionStage<MappingCheck.Result> mappingLeadsTo(MappingCheck.Client client) {
         return mappingCheck.leadsTo(client, table());
+    }
+
+    @Override
+    public boolean publishAt(NodeName node, InetSocketAddress endpoint) {
+        return self.publishAt(node, endpoint);
     }
 
     @Override

@@ -50,6 +50,15 @@ record MappingHandlers(Mesh mesh) {
     private void check(MappingCalls.Check request, SessionReply<Boolean> reply) {
         FullName node = FullName.parse(request.node());
         var client = new MappingCheck.Client(node, request.creation(), reply.session().remote());
-        reply.when(mesh.mappingLeadsTo(client), reply::now);
+        reply.when(
+                mesh.mappingLeadsTo(client),
+                result -> {
+                    reply.session()
+                            .registration
+                            .ifPresent(it ->
+                                    result.proved()
+                                            .ifPresent(endpoint -> it.found(client, endpoint)));
+                    reply.now(result.leadsToClient());
+                });
     }
 }

@@ -1,6 +1,7 @@
 package io.epmesh.core.session;
 
 import io.epmesh.core.lookup.StreamPort;
+import java.net.InetSocketAddress;
 
 /// What the relay adds to the sessions of a peer. Called on their event loop.
 public interface SessionHooks {
@@ -12,7 +13,7 @@ public interface SessionHooks {
 
     /// Reports that a node with a stream port has registered.
     ///
-    /// @param port the node's distribution port
+    /// @param distribution where the node is listed
     /// @return runs when the registration ends
-    Runnable registered(String node, int port, StreamPort streamPort);
+    Runnable registered(String node, InetSocketAddress distribution, StreamPort streamPort);
 }

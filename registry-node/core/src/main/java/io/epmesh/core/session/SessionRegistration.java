@@ -4,6 +4,7 @@ import io.epmesh.api.session.ErrorCode;
 import io.epmesh.api.session.Failure;
 import io.epmesh.api.session.NodeCalls;
 import io.epmesh.core.lookup.StreamPort;
+import io.epmesh.core.mesh.MappingCheck;
 import io.epmesh.epmd.nodes.Refusal;
 import io.epmesh.epmd.nodes.RegistrationHolder;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
@@ -44,6 +45,7 @@ final class SessionRegistration implements RegistrationHolder {
 
     private Optional<StoppingNodes.Node> stopQuery = Optional.empty();
     private Runnable removeStreamPort = () -> {};
+    private OptionalLong grantedCreation = OptionalLong.empty();
     private boolean ended;
 
     /// @throws IllegalArgumentException if an argument is not valid
@@ -120,14 +122,31 @@ final class SessionRegistration implements RegistrationHolder {
 
     @Override
     public void granted(Registration granted) {
-        streamPort.ifPresent(it ->
-                removeStreamPort = shared.hooks().registered(request.node(), request.port(), it));
+        addStreamPort(new InetSocketAddress(session.remote(), request.port()));
         if (session.hello.answersStopQuery()) {
             stopQuery = Optional.of(shared.stopping().add(request.node(), session.channel()));
         }
         long creation = granted.ownCreation().orElse(granted.creation());
+        grantedCreation = OptionalLong.of(creation);
         record(Optional.empty());
         answer.complete(() -> reply.now(new NodeCalls.Registered(creation, secret)));
+    }
+
+    /// Reports that a node has answered at the endpoint of its mapping. If it is this session's
+    /// node, it is listed there from now on, so that its two entries describe the same endpoint.
+    void found(MappingCheck.Client node, InetSocketAddress endpoint) {
+        if (!ended
+                && request.node().equals(node.node().toString())
+                && grantedCreation.equals(OptionalLong.of(node.creation()))
+                && shared.mesh().publishAt(alive.name(), endpoint)) {
+            addStreamPort(endpoint);
+        }
+    }
+
+    private void addStreamPort(InetSocketAddress distribution) {
+        removeStreamPort.run();
+        streamPort.ifPresent(it ->
+                removeStreamPort = shared.hooks().registered(request.node(), distribution, it));
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.epmesh.names.table.NameLookup;
 import io.epmesh.names.table.NameTable;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +57,37 @@ class LocalNodesTest {
         assertThat(published.address()).isEmpty();
         assertThat(published.creation()).isEqualTo(101);
         assertThat(published.has(Flag.CREATION_VERIFIED)).isFalse();
+    }
+
+    @Test
+    void publishAt_lastsUntilTheNodeRegistersAgain() {
+        Registration member = node(1, "a", 9001, InetAddress.ofLiteral("198.51.100.3"));
+        InetSocketAddress mapped = new InetSocketAddress(InetAddress.ofLiteral("198.51.100.33"), 7);
+        nodes.put(Nodes.held(member));
+
+        assertThat(nodes.publishAt(member.name(), mapped)).isTrue();
+        assertThat(nodes.put(Nodes.named(member, "h3", Optional.of(5L)))).isTrue();
+        assertThat(published("a").flatMap(PublishedNode::address)).hasValue("198.51.100.33");
+        assertThat(published("a").map(PublishedNode::port)).hasValue(7);
+
+        nodes.put(Nodes.held(member.asNode(2, member.since())));
+        assertThat(published("a").flatMap(PublishedNode::address)).hasValue("198.51.100.3");
+        assertThat(published("a").map(PublishedNode::port)).hasValue(9001);
+    }
+
+    @Test
+    void publishAt_nodeOrEndpointOfThisHost_changesNothing() {
+        InetAddress elsewhere = InetAddress.ofLiteral("198.51.100.3");
+        InetAddress advertised = InetAddress.ofLiteral("10.0.0.1");
+        nodes.put(Nodes.held(node(1, "local", 9001)));
+        nodes.put(Nodes.held(node(2, "container", 9002, elsewhere)));
+        var before = nodes.entries();
+
+        assertThat(nodes.publishAt(new NodeName("local"), new InetSocketAddress(elsewhere, 7)))
+                .isFalse();
+        assertThat(nodes.publishAt(new NodeName("container"), new InetSocketAddress(advertised, 7)))
+                .isFalse();
+        assertThat(nodes.entries()).isEqualTo(before);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.epmesh.core.lookup.StreamPort;
 import io.epmesh.core.session.Handlers;
 import io.epmesh.core.session.Session;
 import io.epmesh.core.session.SessionHooks;
+import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.MappingSpace;
@@ -29,6 +30,7 @@ import io.epmesh.names.table.CountedNames;
 import io.epmesh.names.table.NameCounts;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.names.watch.NameHistory;
+import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -124,7 +126,8 @@ public class FakeMesh implements Mesh {
             }
 
             @Override
-            public Runnable registered(String node, int port, StreamPort streamPort) {
+            public Runnable registered(
+                    String node, InetSocketAddress distribution, StreamPort streamPort) {
                 return () -> {};
             }
         };
@@ -176,8 +179,13 @@ public class FakeMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<Boolean> mappingLeadsTo(MappingCheck.Client client) {
-        return CompletableFuture.completedStage(false);
+    public CompletionStage<MappingCheck.Result> mappingLeadsTo(MappingCheck.Client client) {
+        return CompletableFuture.completedStage(MappingCheck.Result.unproved(false));
+    }
+
+    @Override
+    public boolean publishAt(NodeName node, InetSocketAddress endpoint) {
+        return false;
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.epmesh.core.local.Nodes;
 import io.epmesh.core.lookup.Resolver;
 import io.epmesh.core.lookup.Resolvers;
 import io.epmesh.epmd.handshake.DistributionHandshake;
+import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
@@ -33,6 +34,7 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.table.NameLookup;
 import io.epmesh.names.table.NameTable;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -359,6 +361,11 @@ class ReplicatedMeshTest {
 
         @Override
         public boolean hasStartedFirst() {
+            return false;
+        }
+
+        @Override
+        public boolean publishAt(NodeName node, InetSocketAddress endpoint) {
             return false;
         }
 

@@ -55,8 +55,8 @@ public record RelaySessions(PeerRelay relay, Rules rules) implements SessionHook
     }
 
     @Override
-    public Runnable registered(String node, int port, StreamPort streamPort) {
-        return relay.streamPorts().add(node, port, streamPort);
+    public Runnable registered(String node, InetSocketAddress distribution, StreamPort streamPort) {
+        return relay.streamPorts().add(node, distribution, streamPort);
     }
 
     private boolean isRelayedContainer(Session session) {

@@ -7,6 +7,7 @@ import io.epmesh.core.lookup.Target;
 import io.epmesh.names.FullName;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,14 +37,18 @@ public final class StreamPorts {
     /// Adds the stream port of a node that has just registered.
     ///
     /// @param node the full or short name, as registered
+    /// @param distribution where the node is listed, which may be at its mapping's address
     /// @return an action that removes the port again
-    public Runnable add(String node, int distributionPort, StreamPort port) {
-        Key key = new Key(node, port.address().getAddress());
-        Ports ports = new Ports(distributionPort, port);
-        byNode.put(key, ports);
+    public Runnable add(String node, InetSocketAddress distribution, StreamPort port) {
+        List<Key> keys =
+                List.of(
+                        new Key(node, port.address().getAddress()),
+                        new Key(node, distribution.getAddress()));
+        Ports ports = new Ports(distribution.getPort(), port);
+        keys.forEach(key -> byNode.put(key, ports));
         proved.put(port, false);
         return () -> {
-            byNode.remove(key, ports);
+            keys.forEach(key -> byNode.remove(key, ports));
             proved.remove(port);
         };
     }
