@@ -11,7 +11,8 @@ previous_version=
 # Other users may read the files for the nodes' resolver, and nothing else.
 close_state() {
     find /var/lib/epmesh -mindepth 1 -maxdepth 1 ! -name inetrc ! -name hosts ! -name hosts.system \
-        ! -name hosts.client ! -name port-base ! -type l -exec chmod o= {} +
+        ! -name hosts.client ! -name inetrc.forward ! -name hosts.forward ! -name port-base \
+        ! -type l -exec chmod o= {} +
 }
 
 # Gives the peer what root has written. Its own files keep their group, which tls needs.

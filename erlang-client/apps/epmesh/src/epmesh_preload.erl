@@ -17,12 +17,7 @@ run() ->
     end.
 
 refresh({module, _}) ->
-    ok = epmesh_name_servers:refresh(),
-    %% An application may have set its own epmd module, and then needs the usual hosts file.
-    case net_kernel:epmd_module() of
-        epmesh_epmd -> epmesh_hosts_file:switch();
-        _ -> ok
-    end;
+    ok = epmesh_name_servers:refresh();
 %% The VM is in embedded mode, and its release does not have the client.
 refresh({error, _}) ->
     ok.

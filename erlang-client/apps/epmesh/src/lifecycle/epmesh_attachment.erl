@@ -11,13 +11,7 @@
 start_link(Role) ->
     supervisor_bridge:start_link(?MODULE, Role).
 
-init(distribution) ->
-    ok = epmesh_hosts_file:switch(),
-    attach(distribution);
 init(Role) ->
-    attach(Role).
-
-attach(Role) ->
     {ok, Owner} = epmesh_owner:attach(Role),
     {ok, Owner, Role}.
 

@@ -3,7 +3,7 @@ package io.epmesh.chaos.scenes;
 /// How a node uses epmesh.
 enum CallerMode {
     NO_SETTING("no setting"),
-    ENV("epmesh env"),
+    ENV("epmesh env --forward"),
     CLIENT("the client"),
     LIBRARY("the epmdless library");
 

@@ -58,6 +58,10 @@ record Release(String name, String launcher, Path libraries) {
 
     private String env(Host host) {
         ProcessBuilder env = Peer.withApp(host.process(launcher, "env"));
+        // COMPAT(0.10.0): it lacks the option, and always forwards.
+        if (!name.equals("older")) {
+            env.command().add("--forward");
+        }
         env.environment().put("XDG_CACHE_HOME", host.directory().toString());
         env.environment().put("XDG_STATE_HOME", host.directory().toString());
         return Commands.run(env).orFail().out();

@@ -1,5 +1,6 @@
 package io.epmesh.doctor;
 
+import io.epmesh.api.config.HostAliases;
 import io.epmesh.api.report.Words;
 import io.epmesh.doctor.RouteProber.Reply;
 import io.epmesh.doctor.report.CheckResult;
@@ -48,9 +49,11 @@ record Callers(RouteProber prober, Optional<InetSocketAddress> byEpmd, List<Chec
         if (!stopsClient && results.stream().anyMatch(it -> it.step().equals(PortCheck.ROUTE))) {
             return callers + ", if they have the Erlang client.";
         }
+        boolean isForwarded = byEpmd.filter(it -> HostAliases.isAlias(it.getAddress())).isPresent();
+        String withoutClient = isForwarded ? Words.FORWARD_LINE : "eval \"$(epmesh env)\"";
         return callers
                 + ", if they were started after: "
-                + (stopsClient ? "eval \"$(epmesh env)\"" : Words.CLIENT_LINE);
+                + (stopsClient ? withoutClient : Words.CLIENT_LINE);
     }
 
     private String requirements(Reply answer) {

@@ -1,13 +1,13 @@
 package io.epmesh.doctor;
 
 import io.epmesh.addon.dns.DnsClient;
-import io.epmesh.api.config.HostAliases;
 import io.epmesh.api.report.Words;
 import io.epmesh.doctor.inspection.EpmdResolution;
 import io.epmesh.doctor.inspection.Inspector;
 import io.epmesh.doctor.inspection.QueryException;
 import io.epmesh.doctor.report.CheckResult;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +79,11 @@ record HostLookup(String host, Inspector inspector) {
                             "try again, and check the name servers in /etc/resolv.conf"),
                     Optional.empty());
         }
+        Optional<InetAddress> alias =
+                known.peer().flatMap(it -> inspector.aliasOf(host, Path.of(it.value("data-dir"))));
+        if (alias.isPresent()) {
+            return forwarded(alias.get());
+        }
         if (found.isEmpty()) {
             return unknown(
                     known.entry().isPresent()
@@ -92,13 +97,19 @@ record HostLookup(String host, Inspector inspector) {
                         true,
                         "only the mesh knows %s, as %s"
                                 .formatted(host, found.get().getHostAddress()),
-                        HostAliases.isAlias(found.get())
-                                ? "with plain 'epmesh env', nodes connect through"
-                                        + " this peer, and lose the connection if the"
-                                        + " peer stops; to connect directly, "
-                                        + Words.USE_CLIENT
-                                : Words.USE_CLIENT);
+                        Words.USE_CLIENT);
         return new Resolved(result, found);
+    }
+
+    private Resolved forwarded(InetAddress alias) {
+        String text =
+                "only the mesh knows %s, which is %s with 'epmesh env --forward'"
+                        .formatted(host, alias.getHostAddress());
+        String advice =
+                "with that option, nodes connect through this peer, and lose the connection if the"
+                        + " peer stops; it is better to "
+                        + Words.USE_CLIENT;
+        return new Resolved(new CheckResult(STEP, true, text, advice), Optional.of(alias));
     }
 
     private Resolved ok(InetAddress address) {

@@ -204,7 +204,7 @@ final class NodeCheck {
             results.note(
                     "container",
                     "nodes with the Erlang client connect through the peers",
-                    "from other networks, nodes without it find no epmd in a container: they need 'epmesh env' if the node has its container's host name, or relay = all there if it has its host's");
+                    "from other networks, nodes without it find no epmd in a container: they need 'epmesh env --forward' if the node has its container's host name, or relay = all there if it has its host's");
         }
         List<String> remedies =
                 Stream.concat(

@@ -453,7 +453,12 @@ class NodeCheckTest {
     void run_peerNotListeningOnAlias_advisesEpmdAddress() {
         map();
         giveAnAlias();
-        assertThat(results().toString()).contains("epmesh env", "peer stops", "epmd-address");
+        assertThat(results().toString())
+                .contains(
+                        "epmesh env --forward",
+                        "epmesh env --client",
+                        "peer stops",
+                        "epmd-address");
     }
 
     @Test
@@ -557,7 +562,7 @@ class NodeCheckTest {
     private InetSocketAddress giveAnAlias() {
         InetSocketAddress alias = FakeInspector.at("127.200.0.1", 4369);
         inspector.hosts.remove("h2");
-        inspector.meshHosts.put("h2", alias.getAddress());
+        inspector.aliases.put("h2", alias.getAddress());
         inspector.atPort =
                 new PortOccupant.Peer(
                         List.of(new Setting("dns", "127.0.0.1:4373", "default")),

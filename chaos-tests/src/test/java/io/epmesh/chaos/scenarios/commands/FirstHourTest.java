@@ -94,9 +94,13 @@ final class FirstHourTest {
 
     @Test
     void forwardedConnection_isCutWithoutARelay_andFixedAsDoctorSays() throws Exception {
-        run("epmesh add-node c@far %s:9101".formatted(hosts.host(3).address())).orFail();
+        String added =
+                run("epmesh add-node c@far %s:9101".formatted(hosts.host(3).address()))
+                        .orFail()
+                        .out();
+        String forward = find("(?m)instead: (eval .*)$", added);
         try (ErlangNode _ = node(3, "true", "-sname c@far -start_epmd false -erl_epmd_port 9101");
-                ErlangNode caller = node(1, "eval \"$(epmesh env)\"", "-sname a4@h1")) {
+                ErlangNode caller = node(1, forward, "-sname a4@h1")) {
             eventually().until(() -> caller.reaches("c@far"));
             assertThat(run("epmesh cut a4@h1 c@far --reset --for ever").out())
                     .startsWith("cut 1 pair");

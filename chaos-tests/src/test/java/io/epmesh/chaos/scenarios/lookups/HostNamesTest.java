@@ -33,7 +33,7 @@ a> [element(2, inet:getaddr(h2, Family)) || Family <- [inet, inet6]].
 h2$ erl -sname y@legacy
 h1$ grep legacy data/hosts
 10.213.77.2 legacy
-h1$ epmesh add-node y@legacy 10.0.0.2:9100 && grep legacy data/hosts
+h1$ epmesh add-node y@legacy 10.0.0.2:9100 && grep legacy data/hosts.forward
 127.… legacy
 h1$ ^C
 """);
@@ -46,7 +46,7 @@ h2$ epmesh names
 x@db.corp.test …
 h1$ epmesh start --insecure-gossip --join 10.0.0.2
 h1$ epmesh wait && epmesh add-node n@new.corp.test 10.0.0.2:9100
-h1$ echo $(grep -o '[a-z]*.corp.test' data/hosts)
+h1$ echo $(grep -o '[a-z]*.corp.test' data/hosts.forward)
 new.corp.test
 """);
         }

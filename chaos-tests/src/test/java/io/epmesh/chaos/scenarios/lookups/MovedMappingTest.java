@@ -65,7 +65,7 @@ final class MovedMappingTest {
                                     9102,
                                     "-kernel",
                                     "inetrc",
-                                    "\"%s\"".formatted(data.resolve("inetrc")),
+                                    "\"%s\"".formatted(data.resolve("inetrc.forward")),
                                     "-hidden")) {
                 moving.epmesh("add-node", "app@web", "h2:9100").orFail();
                 Path list =

@@ -24,14 +24,15 @@ final class StoppedMappedNodeTest {
 h1$ epmesh start --insecure-gossip
 h2$ erl -sname other@legacy
 h2$ erl -sname stranger@gateway
-h1$ epmesh add-node stopped@legacy 10.0.0.2:9100 && grep legacy data/hosts
+h1$ epmesh add-node stopped@legacy 10.0.0.2:9100 && grep legacy data/hosts.forward
 127.… legacy
-h1$ eval "$(epmesh env)"
+h1$ eval "$(epmesh env --forward)"
 h1$ erl -sname a@h1
 a> net_adm:ping(other@legacy).
 pong
 a> lists:sort([Name || {Name, _} <- element(2, net_adm:names(legacy))]).
 ["other","stopped"]
+h1$ eval "$(epmesh env)"
 h1$ erl -sname client@h1 -epmd_module epmesh_epmd
 client> [Name || {Name, _} <- element(2, net_adm:names(legacy))].
 ["other","stopped","stranger"]

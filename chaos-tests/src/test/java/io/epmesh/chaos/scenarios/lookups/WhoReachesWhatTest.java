@@ -146,25 +146,31 @@ final class WhoReachesWhatTest {
 
         check(caller("plain", 1, List.of("erl"), target), target, cells.get(1));
         check(caller("env", 1, erlWithEnv, target), target, cells.get(2));
+        List<String> erlWithForward =
+                List.of("env", "ERL_INETRC=" + data(host(1), "inetrc.forward"), "erl");
+        check(caller("forward", 1, erlWithForward, target), target, cells.get(3));
         int clientHost = target.kind() == Kind.CONTAINER ? 4 : 1;
-        check(caller("client", clientHost, erlWithClient, target), target, cells.get(3));
+        check(caller("client", clientHost, erlWithClient, target), target, cells.get(4));
     }
 
     @ParameterizedTest
     @CsvSource({
         "c@h2, , false",
         "d@h3, , false",
-        "e@legacy, epmesh env --client, true",
+        "e@legacy, --client --forward, true",
         "f@h2, , true",
-        "i@lost, epmesh env --client, true",
-        "j@h3, epmesh env --client, true"
+        "g@alias2, --client, true",
+        "i@lost, --client --forward, true",
+        "j@h3, --client, true"
     })
-    void addNode_saysWhatIsLeftToDo(String node, @Nullable String advice, boolean namesFlag) {
+    void addNode_saysWhatIsLeftToDo(String node, @Nullable String options, boolean namesFlag) {
         Target target =
                 TARGETS.stream().filter(it -> it.node().equals(node)).findFirst().orElseThrow();
         String place = host(target.host()).address() + ":" + target.port();
         List<String> expected = new ArrayList<>(List.of("added " + node));
-        Stream.ofNullable(advice).forEach(expected::add);
+        Stream.ofNullable(options)
+                .flatMap(it -> Stream.of(it.split(" ")))
+                .forEach(option -> expected.add("epmesh env " + option));
         if (namesFlag) {
             expected.add("'-hidden'");
         }
@@ -270,7 +276,7 @@ final class WhoReachesWhatTest {
                 .untilAsserted(() -> {
                     assertThat(host.api("names").findValuesAsString("node"))
                             .containsAll(TARGETS.stream().map(Target::node).toList());
-                    assertThat(data(host, "hosts"))
+                    assertThat(data(host, "hosts.forward"))
                             .content()
                             .contains("alias2", "legacy", "lost", "c0ffee");
                 });

@@ -42,17 +42,21 @@ pong
     }
 
     @Test
-    void mappedHost_resolvesToItsAddressWithTheClient_andToTheAliasWithout() throws Exception {
+    void mappedHost_resolvesToItsAddress_andToTheAliasOnlyWithForward() throws Exception {
         follow(
 """
 ```
 h1$ epmesh start --insecure-gossip
-h1$ epmesh add-node c@legacy 10.0.0.2:9100 && grep legacy data/hosts
+h1$ epmesh add-node c@legacy 10.0.0.2:9100 && grep legacy data/hosts.forward
 127.… legacy
+h1$ eval "$(epmesh env --forward)"
+h1$ erl -sname forwarded@h1
+forwarded> element(1, element(2, inet:getaddr("legacy", inet))).
+127
 h1$ eval "$(epmesh env)"
 h1$ erl -sname plain@h1
-plain> element(1, element(2, inet:getaddr("legacy", inet))).
-127
+plain> {inet:getaddr("legacy", inet), inet_res:lookup("legacy", in, a)}.
+{{ok,{10,213,77,2}},[{10,213,77,2}]}
 h1$ erl -sname a@h1 -epmd_module epmesh_epmd
 a> element(1, element(2, inet:getaddr("legacy", inet))).
 10

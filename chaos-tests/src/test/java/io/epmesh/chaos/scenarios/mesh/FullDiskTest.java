@@ -76,7 +76,14 @@ final class FullDiskTest {
                 .isOne();
 
         awaitUnwritten(
-                "hosts", "hosts-client", "inetrc", "certificates", "mappings", "registrations");
+                "hosts",
+                "hosts-client",
+                "hosts-forward",
+                "inetrc",
+                "inetrc-forward",
+                "certificates",
+                "mappings",
+                "registrations");
         checkCommandsSaySo();
         assertThat(host.get("/metrics"))
                 .contains("\nepmesh_file_unwritten{kind=\"certificates\"} 1\n");
@@ -98,7 +105,14 @@ final class FullDiskTest {
     void diskIsFullAtTheStart_peerNamesEachFileUntilItIsWritten() throws Exception {
         fill();
         Peer.first(host).awaitHttp();
-        awaitUnwritten("hosts", "hosts-client", "inetrc", "mappings", "registrations");
+        awaitUnwritten(
+                "hosts",
+                "hosts-client",
+                "hosts-forward",
+                "inetrc",
+                "inetrc-forward",
+                "mappings",
+                "registrations");
 
         Files.delete(data.resolve("filler"));
 
@@ -114,7 +128,7 @@ final class FullDiskTest {
 
         Peer.start(hosts.host(2), "join = " + host.address()).awaitHttp();
 
-        awaitUnwritten("hosts", "hosts-client", "members", "peers");
+        awaitUnwritten("hosts", "hosts-client", "hosts-forward", "members", "peers");
 
         Files.delete(data.resolve("filler"));
 

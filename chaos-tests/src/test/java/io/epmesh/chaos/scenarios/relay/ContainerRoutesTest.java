@@ -237,11 +237,11 @@ final class ContainerRoutesTest {
         inContainer(container(2), "web@facade", PORT);
         inContainer(container(1), "named@h1", PORT);
         eventually()
-                .untilAsserted(
-                        () -> assertThat(Path.of(data(3, "hosts"))).content().contains("facade"));
+                .untilAsserted(() ->
+                        assertThat(Path.of(data(3, "hosts.forward"))).content().contains("facade"));
         ErlangNode plain =
                 node(
-                        List.of("env", "ERL_INETRC=" + data(3, "inetrc"), "erl"),
+                        List.of("env", "ERL_INETRC=" + data(3, "inetrc.forward"), "erl"),
                         host(3),
                         "plain@h3",
                         PORT);

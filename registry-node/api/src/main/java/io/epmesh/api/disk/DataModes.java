@@ -28,7 +28,8 @@ public final class DataModes implements AutoCloseable {
     private static final int CHECK_SECONDS = 5;
 
     private static final String FILES =
-            "{inetrc,hosts,hosts.client,hosts.system,identity,*.journal,lock,mesh,members,peers,"
+            "{inetrc,inetrc.forward,hosts,hosts.client,hosts.forward,hosts.system,identity,"
+                    + "*.journal,lock,mesh,members,peers,"
                     + "addresses,epmd-port,epmd-address,port-base,*.kept,epmd.log}";
     private static final String TLS_FILES = "{*.pem,*.args,ssl_dist.conf}";
 

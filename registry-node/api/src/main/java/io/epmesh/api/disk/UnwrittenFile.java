@@ -20,9 +20,12 @@ public record UnwrittenFile(String kind, String path, String reason, String effe
     /// The files that the peer keeps up to date.
     public enum Kind {
         HOSTS("nodes may not find new or moved hosts"),
+        // COMPAT(0.10.0): only its client reads hosts.client.
         HOSTS_CLIENT("nodes with the Erlang client may not find new or moved hosts"),
+        HOSTS_FORWARD("nodes with 'epmesh env --forward' may not find new or moved hosts"),
         HOSTS_SYSTEM("a restart during an outage of DNS may move a host name"),
         INETRC("nodes may start with old resolver settings, or none"),
+        INETRC_FORWARD("nodes that name it may start with old resolver settings, or none"),
         CERTIFICATES("nodes keep their last certificate, if any, and may trust an old key"),
         MAPPINGS("this peer may refuse to change mappings or cuts, and saves no changes of others"),
         REGISTRATIONS("a restart of the peer would lose registrations"),

@@ -15,6 +15,9 @@ public final class Words {
     /// The advice for a node that can be reached only with the Erlang client.
     public static final String USE_CLIENT = "start the calling nodes after: " + CLIENT_LINE;
 
+    /// The shell line after which nodes reach hosts without epmd through their peer.
+    public static final String FORWARD_LINE = "eval \"$(epmesh env --forward)\"";
+
     /// The most hosts that a summary names.
     public static final int MAX_LISTED = 5;
 

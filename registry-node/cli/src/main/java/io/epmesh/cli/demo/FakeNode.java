@@ -109,7 +109,7 @@ record FakeNode(
     }
 
     private Optional<InetAddress> resolve(String other) {
-        return HostsLine.read(host.file("data").resolve(Inetrc.HOSTS_FILE_NAME)).stream()
+        return HostsLine.read(host.file("data").resolve(Inetrc.FORWARD_HOSTS_FILE_NAME)).stream()
                 .filter(line -> line.names().contains(other))
                 .map(HostsLine::address)
                 .findFirst();

@@ -56,9 +56,8 @@ final class Tour {
         startPeers(network.withPeers());
 
         transcript.heading("2. A node registers on its host, and every peer knows it.");
-        if (hasErlang) {
-            loadClient();
-        }
+        String line = hasErlang && loadClient() ? Words.CLIENT_LINE : forward();
+        List.of(h1, h2).forEach(it -> transcript.command(it.name() + "$", line));
         Node a = startNode("a@" + h1.name(), h1);
         Node b = startNode("b@" + h2.name(), h2);
         showWhenMatching(h3, "epmesh names", a.name() + " .* live", b.name() + " .* live");
@@ -97,7 +96,7 @@ final class Tour {
     /// Makes the hosts' shells load the Erlang client, if this machine's Erlang supports it. Only
     /// `ERL_AFLAGS` is copied: its value is the same on all hosts, and the shells have the other
     /// variables already.
-    private void loadClient() throws IOException, InterruptedException, DemoException {
+    private boolean loadClient() throws IOException, InterruptedException, DemoException {
         String env = "epmesh env --client";
         String variables = sandbox.run(env, h1.process(sandbox, env)).output();
         Path file = h1.home().resolve(DemoNetwork.CLIENT_FILE);
@@ -105,12 +104,17 @@ final class Tour {
                 file, variables.lines().filter(it -> it.startsWith("export ERL_AFLAGS=")).toList());
         String probe = "erl +Bi -noshell -s epmesh_epmd module_info -s erlang halt";
         if (sandbox.run(probe, h1.process(sandbox, probe)).exit() == 0) {
-            List.of(h1, h2).forEach(it -> transcript.command(it.name() + "$", Words.CLIENT_LINE));
-        } else {
-            Files.writeString(file, "");
-            transcript.comment(
-                    "this Erlang cannot load epmesh's client, so the nodes do without it");
+            return true;
         }
+        Files.writeString(file, "");
+        transcript.comment("this Erlang cannot load epmesh's client, so the nodes do without it");
+        return false;
+    }
+
+    /// Lets the peers stand in for the epmd of h4, and returns the line that does so in a shell.
+    private String forward() throws IOException {
+        network.useAliases();
+        return Words.FORWARD_LINE;
     }
 
     private void startPeers(List<Host> hosts)

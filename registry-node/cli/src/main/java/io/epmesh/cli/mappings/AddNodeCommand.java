@@ -56,7 +56,7 @@ public final class AddNodeCommand implements Command {
                         "where the node listens; IPv6 addresses in brackets",
                         text -> endpoint = text)
                 .note(
-                        "A mapping tells all peers where a node without epmd listens. Nodes reach it if they load the Erlang client: see 'epmesh help env'.")
+                        "A mapping tells all peers where a node without epmd listens. Nodes reach it after 'epmesh env --client', or without the client after 'epmesh env --forward': see 'epmesh help env'.")
                 .example("epmesh add-node db@h2 10.0.0.2:9001");
     }
 

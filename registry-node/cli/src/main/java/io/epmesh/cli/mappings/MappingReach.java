@@ -20,6 +20,9 @@ import java.util.Optional;
 record MappingReach(List<Setting> settings, List<PeerEntry> peers, EpmdResolution.Probes probes) {
     static final String USE_CLIENT = "To reach it, " + Words.USE_CLIENT;
 
+    private static final String USE_FORWARD =
+            "Nodes that cannot load the client need this instead: " + Words.FORWARD_LINE;
+
     /// One line for each thing to do; none if any node can use the mapping as it is.
     ///
     /// @param mapping the entry that lookups return
@@ -40,6 +43,10 @@ record MappingReach(List<Setting> settings, List<PeerEntry> peers, EpmdResolutio
                 return List.of();
             }
             lines.add(USE_CLIENT);
+            if (host.isEmpty()
+                    && peers.stream().noneMatch(it -> it.hosts().contains(node.host()))) {
+                lines.add(USE_FORWARD);
+            }
         }
         if (!overrides) {
             lines.add(hiddenNote(node));

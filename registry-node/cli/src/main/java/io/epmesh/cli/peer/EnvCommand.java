@@ -42,6 +42,7 @@ public final class EnvCommand implements Command {
     private final PeerOptions peer;
     private @Nullable Path extended;
     private boolean client;
+    private boolean forward;
     private boolean tls;
     private boolean ipv6;
 
@@ -62,12 +63,16 @@ public final class EnvCommand implements Command {
                         "recommended: nodes load epmesh's Erlang client, and reach every node and mapping directly. Needs OTP 25 or newer, and no rebuild",
                         () -> client = true)
                 .flag(
+                        List.of("--forward"),
+                        "for nodes without the client: mapped hosts without epmd, and containers behind a relay, resolve to loopback addresses, where the peer forwards connections to their nodes. All other ports of such a host then lead to this host",
+                        () -> forward = true)
+                .flag(
                         List.of("--tls"),
                         "nodes encrypt their connections with this host's certificate",
                         () -> tls = true)
                 .flag(List.of("--ipv6"), "nodes connect over IPv6", () -> ipv6 = true)
                 .note(
-                        "Without --client, nodes only learn the mesh's host names. They cannot reach a mapped node whose host is in DNS but has no epmd. Either way, only nodes that start afterwards in this shell are affected.")
+                        "By default, nodes only learn the mesh's host names. To reach a mapped node whose host has no epmd, they need --client, or --forward if that host is not in DNS. Only nodes that start afterwards in this shell are affected.")
                 .note(
                         "It also works before the peer has started. If the peer runs as"
                                 + " another user with its own data-dir, name that in"
@@ -164,14 +169,15 @@ public final class EnvCommand implements Command {
         }
         Optional<InetSocketAddress> dns = configuration.dns().filter(it -> it.getPort() != 0);
         if (dns.isPresent()) {
-            Inetrc inetrc = new Inetrc(dns.get(), configuration.dataDir());
+            String hosts = forward ? Inetrc.FORWARD_HOSTS_FILE_NAME : Inetrc.HOSTS_FILE_NAME;
+            Inetrc inetrc = new Inetrc(dns.get(), configuration.dataDir().resolve(hosts));
             file(inetrc.after(applicationSettings(configuration.dataDir())), configuration)
                     .ifPresent(it -> variables.put(INETRC, it.toString()));
             checkAccess(configuration.dataDir());
             if (!configuration.dataDir().equals(peer.dataDir(host))) {
                 checkOwner(configuration.dataDir());
             }
-        } else if (!(tls || client || ipv6) || extended != null) {
+        } else if (!(tls || client || ipv6) || forward || extended != null) {
             peer.terminal()
                     .error(
                             "the peer has no DNS port: it is off, or was taken at the start."
@@ -246,7 +252,7 @@ public final class EnvCommand implements Command {
         Path file = Path.of(environment().getOrDefault(INETRC, ""));
         Path directory = file.resolveSibling("");
         boolean isOfPeer =
-                file.endsWith(Inetrc.FILE_NAME)
+                (file.endsWith(Inetrc.FILE_NAME) || file.endsWith(Inetrc.FORWARD_FILE_NAME))
                         && (directory.equals(dataDir) || Files.notExists(directory));
         return Files.notExists(file) && (isOfPeer || InetrcCopies.isCopy(file));
     }
@@ -315,7 +321,10 @@ public final class EnvCommand implements Command {
     /// copy for the user.
     private Optional<Path> file(String text, Configuration configuration)
             throws ConfigurationException {
-        Path ofPeer = configuration.dataDir().resolve(Inetrc.FILE_NAME);
+        Path ofPeer =
+                configuration
+                        .dataDir()
+                        .resolve(forward ? Inetrc.FORWARD_FILE_NAME : Inetrc.FILE_NAME);
         try {
             if (extended != null) {
                 new ResolverFile(extended).write(text);

@@ -51,13 +51,17 @@ class MappingReachTest implements EpmdResolution.Probes {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "x@h1, 10.0.0.9",
-        "listed@known, 10.0.0.9",
-        "x@10.0.0.7, 10.0.0.7",
-        "x@h3, 10.0.0.3",
-        "listed@h3, 10.0.0.3"
-    })
+    @CsvSource({"x@h3, 10.0.0.3", "listed@h3, 10.0.0.3"})
+    void notes_hostThatOnlyTheMappingNames_nameBothWays(String node, String address) {
+        assertThat(add(node, address, false))
+                .satisfiesExactly(
+                        it -> assertThat(it).endsWith(Words.CLIENT_LINE),
+                        it -> assertThat(it).endsWith(Words.FORWARD_LINE),
+                        it -> assertThat(it).contains(FLAG));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"x@h1, 10.0.0.9", "listed@known, 10.0.0.9", "x@10.0.0.7, 10.0.0.7"})
     void notes_clientNeeded_startWithEnvCommand(String node, String address) {
         assertThat(add(node, address, false))
                 .satisfiesExactly(

@@ -232,6 +232,21 @@ class EnvCommandTest {
     }
 
     @Test
+    void forward_namesTheOtherHostsFile_untilACallWithoutIt(@TempDir Path home) throws Exception {
+        assertThat(env(home, Map.of(), "--forward")).isZero();
+        Map<String, String> forwarding = exported();
+        Path first = Path.of(forwarding.getOrDefault("ERL_INETRC", ""));
+
+        assertThat(env(home, forwarding)).isZero();
+
+        assertThat(first).content().contains("/hosts.forward\"}");
+        assertThat(Path.of(exported().getOrDefault("ERL_INETRC", "")))
+                .content()
+                .contains("/hosts\"}")
+                .doesNotContain("hosts.forward");
+    }
+
+    @Test
     void env_copyIsDeletedOrDamaged_restoresIt(@TempDir Path home) throws Exception {
         assertThat(env(home, Map.of())).isZero();
         Map<String, String> first = exported();
@@ -253,6 +268,7 @@ class EnvCommandTest {
     @CsvSource({
         ".cache/epmesh/inetrc-plain-00000000-0000-0000-0000-000000000000, false",
         "inetrc, false",
+        "inetrc.forward, false",
         "earlier-peer/inetrc, true"
     })
     void env_fileOfAnEarlierCallIsGone_replacesOrUnsetsIt(

@@ -42,6 +42,11 @@ public interface Inspector extends EpmdResolution.Probes {
     /// Asks a peer's name server for a host; empty if it does not know it.
     List<InetAddress> resolveAt(InetSocketAddress server, String host);
 
+    /// The loopback alias that a host has for nodes with `epmesh env --forward`, if it has one.
+    ///
+    /// @param dataDir of this host's peer
+    Optional<InetAddress> aliasOf(String host, Path dataDir);
+
     /// Asks the peer at a port of this host for the cuts in force.
     List<RuleEntry> rules(int port);
 

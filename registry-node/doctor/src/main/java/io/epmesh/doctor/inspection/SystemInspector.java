@@ -1,6 +1,7 @@
 package io.epmesh.doctor.inspection;
 
 import io.epmesh.addon.dns.DnsClient;
+import io.epmesh.addon.dns.hosts.Inetrc;
 import io.epmesh.addon.relay.api.CableEntry;
 import io.epmesh.addon.relay.api.Endpoint;
 import io.epmesh.addon.relay.api.PeerAccess;
@@ -9,11 +10,13 @@ import io.epmesh.addon.relay.rules.RuleEntry;
 import io.epmesh.addon.relay.rules.SortedRules;
 import io.epmesh.addon.tls.NodeClient;
 import io.epmesh.addon.tls.TlsFiles;
+import io.epmesh.api.config.HostAliases;
 import io.epmesh.api.config.NodePorts;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.base.system.HostsLine;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.PortProbe;
@@ -224,6 +227,15 @@ public final class SystemInspector implements Inspector, AutoCloseable {
         } catch (IOException e) {
             throw new QueryException("the peer's name server did not answer: " + e.getMessage());
         }
+    }
+
+    @Override
+    public Optional<InetAddress> aliasOf(String host, Path dataDir) {
+        return HostsLine.read(dataDir.resolve(Inetrc.FORWARD_HOSTS_FILE_NAME)).stream()
+                .filter(line -> line.names().stream().anyMatch(host::equalsIgnoreCase))
+                .map(HostsLine::address)
+                .filter(HostAliases::isAlias)
+                .findFirst();
     }
 
     @Override

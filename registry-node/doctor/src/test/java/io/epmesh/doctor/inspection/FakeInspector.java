@@ -34,6 +34,7 @@ public final class FakeInspector implements Inspector {
     public final Map<String, NodeEntry> nodes = new HashMap<>();
     public final Map<String, InetAddress> hosts = new HashMap<>();
     public final Map<String, InetAddress> meshHosts = new HashMap<>();
+    public final Map<String, InetAddress> aliases = new HashMap<>();
     public final List<RuleEntry> rules = new ArrayList<>();
     public final List<MappingEntry> mappings = new ArrayList<>();
     public final Queue<String> resolved = new ConcurrentLinkedQueue<>();
@@ -132,6 +133,11 @@ public final class FakeInspector implements Inspector {
     @Override
     public List<InetAddress> resolveAt(InetSocketAddress server, String host) {
         return Optional.ofNullable(meshHosts.get(host)).stream().toList();
+    }
+
+    @Override
+    public Optional<InetAddress> aliasOf(String host, Path dataDir) {
+        return Optional.ofNullable(aliases.get(host));
     }
 
     @Override

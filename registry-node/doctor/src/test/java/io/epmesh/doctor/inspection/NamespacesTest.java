@@ -51,7 +51,7 @@ class NamespacesTest {
     @Test
     void nodesWithoutHostsFile_seeTheDataDirectoryAtAnotherPath() throws IOException {
         InetSocketAddress dns = new InetSocketAddress(InetAddress.getLoopbackAddress(), 4373);
-        String inetrc = new Inetrc(dns, Path.of("/data")).after("");
+        String inetrc = new Inetrc(dns, Path.of("/data/hosts")).after("");
         for (String mount : List.of("data", "mnt")) {
             String id = "" + mount.length();
             process(id, "beam.smp", "net:[1]", "beam.smp", "-sname", mount);

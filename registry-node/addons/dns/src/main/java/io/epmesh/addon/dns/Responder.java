@@ -70,7 +70,7 @@ final class Responder {
             return respondNow(query, DnsAnswer.NO_SUCH_NAME, transport);
         }
         HostsSelection.Result known = hosts.get();
-        List<InetAddress> listed = known.file().addresses(query.name());
+        List<InetAddress> listed = known.plainFile().addresses(query.name());
         boolean isResolved = known.resolved().hosts().containsKey(query.name());
         if (!listed.isEmpty() && !isResolved) {
             return respondNow(query, DnsAnswer.ofAddresses(query.type(), listed), transport);

@@ -199,6 +199,14 @@ class DnsServerTest {
     }
 
     @Test
+    void hostWithAnAlias_isNotAnsweredWithIt() throws Exception {
+        listed = HostsFile.parse("127.200.0.1 far\n10.0.0.9 near");
+
+        assertThat(records("near")).containsExactly("10.0.0.9");
+        assertThat(records("far")).isEmpty();
+    }
+
+    @Test
     void aliases_ofNamesWithOneHash_differ() {
         assertThat(List.of(aliases.of("Aa"), aliases.of("BB")))
                 .doesNotHaveDuplicates()

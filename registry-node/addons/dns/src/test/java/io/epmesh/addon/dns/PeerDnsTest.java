@@ -55,6 +55,24 @@ class PeerDnsTest {
         }
     }
 
+    /// The file `hosts.client` must follow, because running nodes may have chosen it.
+    @Test
+    void start_savedAlias_staysOutOfTheDefaultFiles(@TempDir Path directory) throws Exception {
+        Files.writeString(directory.resolve("hosts"), "127.200.0.1 far\n10.0.0.2 " + KEPT);
+        Files.writeString(directory.resolve("hosts.forward"), "10.0.0.9 " + KEPT);
+        try (PeerDns _ = start(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:0"))) {
+            await("the inetrc is written").until(() -> Files.exists(directory.resolve("inetrc")));
+        }
+        assertThat(directory.resolve("hosts"))
+                .hasSameTextualContentAs(directory.resolve("hosts.client"))
+                .content()
+                .doesNotContain("far", "hosts.client");
+        assertThat(directory.resolve("hosts.forward")).content().contains("10.0.0.2 " + KEPT);
+        assertThat(directory.resolve("inetrc.forward"))
+                .content()
+                .contains(directory.resolve("hosts.forward").toString());
+    }
+
     /// Under systemd, earlier versions made the inetrc unreadable to other users when they first
     /// rewrote it.
     @Test

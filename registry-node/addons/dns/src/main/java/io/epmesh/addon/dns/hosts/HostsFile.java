@@ -1,5 +1,6 @@
 package io.epmesh.addon.dns.hosts;
 
+import io.epmesh.api.config.HostAliases;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.HostsLine;
 import io.epmesh.core.lookup.DomainNames;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The content of the hosts file that nodes read. Treat it as immutable.
@@ -25,12 +27,8 @@ import java.util.stream.Stream;
 public record HostsFile(SequencedMap<String, Host> hosts) {
     public static final HostsFile EMPTY = new HostsFile(new LinkedHashMap<>());
 
-    static final String CLIENT_HEADER =
-            "# Hosts of the mesh that the system does not resolve. epmesh writes this file.\n";
-
-    /// COMPAT(0.10.0): its client switches to `hosts.client` only if `hosts` has these last words.
     private static final String HEADER =
-            "# Hosts of the mesh that the system does not resolve. epmesh writes this file, and hosts.client.\n";
+            "# Hosts of the mesh that the system does not resolve. epmesh writes this file.\n";
 
     private static final List<InetAddress> LOCALHOST =
             List.of(Addresses.LOOPBACK_V4, Addresses.LOOPBACK_V6);
@@ -38,7 +36,11 @@ public record HostsFile(SequencedMap<String, Host> hosts) {
     /// A name with its addresses.
     ///
     /// @param name in the letter case that its nodes use
-    public record Host(String name, List<InetAddress> addresses) {}
+    public record Host(String name, List<InetAddress> addresses) {
+        boolean hasAlias() {
+            return addresses.stream().anyMatch(HostAliases::isAlias);
+        }
+    }
 
     /// Parses a hosts file that epmesh wrote, and skips invalid lines.
     public static HostsFile parse(String text) {
@@ -64,6 +66,13 @@ public record HostsFile(SequencedMap<String, Host> hosts) {
     public List<InetAddress> addresses(String name) {
         Host host = hosts.get(name);
         return host == null ? List.of() : host.addresses();
+    }
+
+    /// {@return the hosts that match, in the same order}
+    HostsFile filter(Predicate<Host> wanted) {
+        SequencedMap<String, Host> kept = new LinkedHashMap<>(hosts);
+        kept.values().removeIf(wanted.negate());
+        return new HostsFile(kept);
     }
 
     /// Renders the file. Lines are sorted by name except where their order affects Erlang's

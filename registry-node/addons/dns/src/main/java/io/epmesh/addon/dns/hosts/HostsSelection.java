@@ -41,6 +41,8 @@ import java.util.stream.Stream;
 /// h4     being asked  anything                      as in the previous file: h4 is "pending"
 /// ```
 ///
+/// Only `hosts.forward` has aliases. The file `hosts` has the mapped address instead, or no line.
+///
 /// Single use. It does no I/O: checks run in the background, and each has an [Answer].
 public final class HostsSelection {
     /// Limits the size of the hosts file, because each node loads all of it into memory.
@@ -73,15 +75,16 @@ public final class HostsSelection {
 
     /// The selected hosts file, and the state of its checks. All names are in lower case.
     ///
-    /// @param clientFile the same without aliases, for nodes with the Erlang client
+    /// @param forwardFile for nodes that have `epmesh env --forward`
+    /// @param plainFile the same without aliases, for all other nodes
     /// @param resolved the hosts that the system resolves, with the addresses of its last answer
     /// @param checked the names that the system has been asked for, whatever it answered
     /// @param pending the names whose checks have not finished
     /// @param arePeersPending whether a pending name belongs to a peer or a registered node
     /// @param omitted how many hosts were left out because of the file's size limits
     public record Result(
-            HostsFile file,
-            HostsFile clientFile,
+            HostsFile forwardFile,
+            HostsFile plainFile,
             HostsFile resolved,
             Set<String> checked,
             ResolvedHost.Resolver resolver,
@@ -92,7 +95,7 @@ public final class HostsSelection {
         public static Result restored(HostsFile file, HostsFile resolved) {
             return new Result(
                     file,
-                    HostsFile.EMPTY,
+                    file.filter(it -> !it.hasAlias()),
                     resolved,
                     Set.of(),
                     ResolvedHost.Resolver.UNTRIED,
@@ -105,7 +108,7 @@ public final class HostsSelection {
         public ResolvedHost lookup(String host) {
             String key = DomainNames.lower(host);
             Optional<List<InetAddress>> addresses =
-                    Stream.of(resolved.addresses(key), file.addresses(key))
+                    Stream.of(resolved.addresses(key), plainFile.addresses(key))
                             .filter(it -> !it.isEmpty())
                             .findFirst()
                             .or(() ->
@@ -144,7 +147,7 @@ public final class HostsSelection {
             Function<ResolverCheck, Optional<BackgroundChecks.Result>> checks,
             MappedHosts mapped) {
         this.mesh = mesh;
-        this.before = last.file();
+        this.before = last.forwardFile();
         this.checks = check -> observe(check, checks.apply(check));
         this.system = new SystemAnswers(mesh.conf(), last.resolved(), this.checks);
         this.mapped = mapped;
@@ -178,13 +181,13 @@ public final class HostsSelection {
                 omitted);
     }
 
-    /// The file for nodes with the Erlang client. They need no alias to connect to a node, and at
-    /// any other port an alias would lead them to a service of this host.
+    /// The default file. It has no aliases, because at any port but epmd's an alias leads to a
+    /// service of this host.
     private HostsFile withoutAliases(HostsFile file) {
         SequencedMap<String, Host> hosts = new LinkedHashMap<>();
         file.hosts()
                 .forEach((key, host) -> {
-                    if (host.addresses().stream().noneMatch(HostAliases::isAlias)) {
+                    if (!host.hasAlias()) {
                         hosts.put(key, host);
                     } else {
                         mappedAddress(key)
@@ -411,14 +414,13 @@ public final class HostsSelection {
     }
 
     /// Returns a unique loopback alias for a host whose real address has more names than
-    /// [SharedAddresses] allows. Nodes then connect through this peer. Aliases work only over IPv4,
-    /// so an IPv6-only host is omitted.
+    /// [SharedAddresses] allows. The default file therefore omits the host. Aliases work only over
+    /// IPv4, so an IPv6-only host gets none.
     private List<InetAddress> alias(String name, List<InetAddress> crowded) {
-        if (crowded.stream().anyMatch(Inet4Address.class::isInstance)) {
-            return List.of(mapped.alias(name));
-        }
         omitted++;
-        return List.of();
+        return crowded.stream().anyMatch(Inet4Address.class::isInstance)
+                ? List.of(mapped.alias(name))
+                : List.of();
     }
 
     private void list(String name, List<InetAddress> addresses) {

@@ -30,6 +30,12 @@ public final class Inetrc {
     /// The name of the hosts file next to it.
     public static final String HOSTS_FILE_NAME = "hosts";
 
+    /// The name of the file for nodes that let the peer stand in for the epmd of other hosts.
+    public static final String FORWARD_FILE_NAME = "inetrc.forward";
+
+    /// The name of its hosts file, in which those hosts have loopback aliases.
+    public static final String FORWARD_HOSTS_FILE_NAME = "hosts.forward";
+
     static final String MARK = "%% epmesh writes the rest of this file. Do not edit it.\n";
 
     private static final Pattern LOOKUP = Pattern.compile("\\{\\s*lookup\\s*,\\s*\\[([^\\]]*)]");
@@ -60,15 +66,15 @@ public final class Inetrc {
     /// Settings for the system's current resolver configuration.
     ///
     /// @param peer the address of the peer's DNS port
-    /// @param dataDir the peer's data directory, absolute
-    public Inetrc(InetSocketAddress peer, Path dataDir) {
-        this(Optional.of(peer), dataDir, SystemResolver.read());
+    /// @param hostsFile one of the peer's hosts files, absolute
+    public Inetrc(InetSocketAddress peer, Path hostsFile) {
+        this(Optional.of(peer), hostsFile, SystemResolver.read());
     }
 
     /// @param dnsPort empty if the peer has none; nodes then keep their name servers
-    Inetrc(Optional<InetSocketAddress> dnsPort, Path dataDir, SystemResolver system) {
+    Inetrc(Optional<InetSocketAddress> dnsPort, Path hostsFile, SystemResolver system) {
         this.dnsPort = dnsPort;
-        this.hostsFile = dataDir.resolve(HOSTS_FILE_NAME);
+        this.hostsFile = hostsFile;
         this.system = system;
     }
 

@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /// Resolves the name of a host that runs no peer, and is known only from manually added node
 /// mappings. If an epmd on that host knows the mapped nodes, the name resolves to the host's
-/// address. Otherwise it resolves to a loopback alias, so that connections go through this peer's
-/// relay. Thread-safe.
+/// address. Otherwise it gets a loopback alias in `hosts.forward`, so that connections go through
+/// this peer's relay. Thread-safe.
 ///
 /// @param epmdPort the EPMD port, which is the same on all hosts
 public record MappedHosts(HostAliases aliases, int epmdPort) {

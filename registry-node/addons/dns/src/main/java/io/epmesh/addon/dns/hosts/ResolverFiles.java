@@ -11,18 +11,20 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The files `inetrc`, `hosts` and `hosts.client` in a peer's data directory, which nodes read, and
-/// `hosts.system`, which keeps the system's answers for a start during an outage of DNS. The thread
-/// `resolver-files` writes them, and owns the mutable fields.
+/// The files in a peer's data directory that nodes read: `inetrc` and `hosts`, or `inetrc.forward`
+/// and `hosts.forward`. The file `hosts.system` keeps the system's answers for a start during an
+/// outage of DNS. The thread `resolver-files` writes them all, and owns the mutable fields.
 public final class ResolverFiles implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ResolverFiles.class.getName());
 
@@ -32,11 +34,12 @@ public final class ResolverFiles implements AutoCloseable {
     private static final String RESOLVED_HEADER =
             "# The system's last answers for hosts of the mesh. epmesh writes this file.\n";
 
-    private final Path directory;
     private final MeshView mesh;
     private final Duration refresh;
     private final ResolverFile inetrc;
     private final ResolverFile hostsFile;
+    private final ResolverFile forwardInetrc;
+    private final ResolverFile forwardFile;
     private final ResolverFile clientFile;
     private final ResolverFile resolvedFile;
     private final TaskThread thread;
@@ -55,17 +58,18 @@ public final class ResolverFiles implements AutoCloseable {
     /// @param configuredNames the value of `host-name`; empty if that is not set
     /// @param refresh how often the files are checked, usually [#REFRESH]
     public ResolverFiles(
-            Path dataDir,
+            Path directory,
             List<String> configuredNames,
             MeshView mesh,
             MappedHosts mapped,
             Consumer<Throwable> onBug,
             Duration refresh) {
-        directory = dataDir;
         this.refresh = refresh;
         this.mesh = mesh;
         inetrc = new ResolverFile(directory.resolve(Inetrc.FILE_NAME));
         hostsFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME));
+        forwardInetrc = new ResolverFile(directory.resolve(Inetrc.FORWARD_FILE_NAME));
+        forwardFile = new ResolverFile(directory.resolve(Inetrc.FORWARD_HOSTS_FILE_NAME));
         clientFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME + ".client"));
         resolvedFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME + ".system"));
         thread = new TaskThread("resolver-files", onBug);
@@ -96,7 +100,7 @@ public final class ResolverFiles implements AutoCloseable {
         // published.
         return hosts.state().isPending(host, mesh.history().table())
                 || failed.containsKey(Kind.HOSTS)
-                || failed.containsKey(Kind.HOSTS_CLIENT);
+                || failed.containsKey(Kind.HOSTS_FORWARD);
     }
 
     /// The files whose last write has failed. Any thread.
@@ -138,7 +142,9 @@ public final class ResolverFiles implements AutoCloseable {
 
     private void restore() {
         HostsFile resolved = read(resolvedFile);
-        hosts.restore(read(hostsFile), resolved);
+        SequencedMap<String, HostsFile.Host> listed = new LinkedHashMap<>(read(hostsFile).hosts());
+        listed.putAll(read(forwardFile).filter(HostsFile.Host::hasAlias).hosts());
+        hosts.restore(new HostsFile(listed), resolved);
         if (!resolved.hosts().isEmpty()) {
             wanted.put(Kind.HOSTS_SYSTEM, new Wanted(resolvedFile, resolved.text(RESOLVED_HEADER)));
         }
@@ -157,6 +163,7 @@ public final class ResolverFiles implements AutoCloseable {
 
     private void clear() {
         write(Kind.INETRC, inetrc, Inetrc.MARK);
+        write(Kind.INETRC_FORWARD, forwardInetrc, Inetrc.MARK);
         writeHosts(HostsFile.EMPTY, HostsFile.EMPTY);
     }
 
@@ -169,19 +176,24 @@ public final class ResolverFiles implements AutoCloseable {
         systemVersion = version;
         SystemResolver system = SystemResolver.read();
         hosts.systemChanged(system);
-        write(Kind.INETRC, inetrc, new Inetrc(server, directory, system).after(""));
+        Inetrc forward = new Inetrc(server, forwardFile.path(), system);
+        write(Kind.INETRC_FORWARD, forwardInetrc, forward.after(""));
+        write(Kind.INETRC, inetrc, new Inetrc(server, hostsFile.path(), system).after(""));
     }
 
     private void write(HostsSelection.Result selection) {
-        writeHosts(selection.file(), selection.clientFile());
+        writeHosts(selection.plainFile(), selection.forwardFile());
         if (!selection.resolved().equals(selection().resolved())) {
             write(Kind.HOSTS_SYSTEM, resolvedFile, selection.resolved().text(RESOLVED_HEADER));
         }
     }
 
-    private void writeHosts(HostsFile plain, HostsFile forClient) {
-        write(Kind.HOSTS_CLIENT, clientFile, forClient.text(HostsFile.CLIENT_HEADER));
-        write(Kind.HOSTS, hostsFile, plain.text());
+    private void writeHosts(HostsFile plain, HostsFile forward) {
+        String text = plain.text();
+        write(Kind.HOSTS_FORWARD, forwardFile, forward.text());
+        // COMPAT(0.10.0): running nodes with its client follow hosts.client instead of hosts.
+        write(Kind.HOSTS_CLIENT, clientFile, text);
+        write(Kind.HOSTS, hostsFile, text);
     }
 
     private void write(Kind kind, ResolverFile file, String text) {

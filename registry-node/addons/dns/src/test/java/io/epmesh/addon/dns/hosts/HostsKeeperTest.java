@@ -128,7 +128,7 @@ class HostsKeeperTest {
     private HostsFile tick() throws Exception {
         view.publish();
         thread.submit(keeper::tick).get();
-        return keeper.state().selection().file();
+        return keeper.state().selection().forwardFile();
     }
 
     private boolean isPending(String host) {

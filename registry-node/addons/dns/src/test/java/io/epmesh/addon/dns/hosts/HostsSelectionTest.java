@@ -121,7 +121,7 @@ class HostsSelectionTest {
     @Test
     void mappedHost_leadsToItsEpmd_orToAnAlias() {
         mesh.map("c@H3", "10.0.0.3", 9100);
-        InetAddress alias = select().file().addresses("h3").getFirst();
+        InetAddress alias = select().forwardFile().addresses("h3").getFirst();
         assertThat(aliases.hostAt(alias)).contains("H3");
         hasEpmd = true;
         assertThat(lines()).contains("10.0.0.3 H3");
@@ -131,16 +131,16 @@ class HostsSelectionTest {
     void restart_keepsSavedHostsWhileTheirPeersAreAbsent() {
         mesh.describe(3, "10.0.0.3", "h3");
         mesh.map("c@h4", "10.0.0.4", 9100);
-        String text = select().file().text();
+        String text = select().forwardFile().text();
         mesh.drop(2);
         mesh.drop(3);
         file = HostsFile.parse(text + "damaged\n10.0.0.9 a b\n");
         hasAnswered = false;
         isAbsent = _ -> true;
-        assertThat(select().file().text()).isEqualTo(text);
+        assertThat(select().forwardFile().text()).isEqualTo(text);
         hasAnswered = true;
         isAbsent = InetAddress.ofLiteral("10.0.0.3")::equals;
-        assertThat(select().file().hosts()).containsOnlyKeys("h3", "h4");
+        assertThat(select().forwardFile().hosts()).containsOnlyKeys("h3", "h4");
     }
 
     @Test
@@ -149,7 +149,9 @@ class HostsSelectionTest {
             mesh.map("n@a" + i, "10.2.0.1", 1);
         }
         HostsSelection.Result result = select();
-        assertThat(result.file().hosts()).hasSize(HostsSelection.MAX_HOSTS).containsKey("h2");
+        assertThat(result.forwardFile().hosts())
+                .hasSize(HostsSelection.MAX_HOSTS)
+                .containsKey("h2");
         assertThat(result.omitted()).isEqualTo(12);
         assertThat(asked.stream().filter(ResolverCheck.Resolves.class::isInstance).count())
                 .isEqualTo(HostsSelection.MAX_HOSTS);
@@ -242,8 +244,9 @@ class HostsSelectionTest {
         for (int i = 0; i < 500; i++) {
             mesh.register(1, MeshState.verified("n%d@pod-%021d.test".formatted(i, i), 1));
         }
-        HostsFile selected = select().file();
+        HostsFile selected = select().forwardFile();
         assertThat(selected.hosts()).hasSize(502);
+        assertThat(select().omitted()).isEqualTo(502 - select().plainFile().hosts().size());
         assertThat(lines()).contains("10.0.0.2 h2", "10.0.0.2 h2.corp.test");
         assertThat(lines()).filteredOn(it -> it.startsWith("10.0.0.1 ")).hasSize(183);
         String last = "pod-%021d.test".formatted(499);
@@ -251,14 +254,14 @@ class HostsSelectionTest {
     }
 
     @Test
-    void clientFile_hasAMappedHostsAddressOrNothing_butNeverItsAlias() {
+    void plainFile_hasAMappedHostsAddressOrNothing_butNeverItsAlias() {
         mesh.map("c@h3", "10.0.0.3", 9100);
         mesh.map("a@two", "10.0.0.4", 9100);
         mesh.map("b@two", "10.0.0.5", 9100);
         mesh.map("c@tunnel", "127.0.0.1", 9100);
         mesh.map("c@published", "10.0.0.1", 9100);
 
-        assertThat(select().clientFile().text().lines().skip(1))
+        assertThat(select().plainFile().text().lines().skip(1))
                 .containsExactly("10.0.0.2 h2", "10.0.0.3 h3", "10.0.0.2 h2.corp.test");
     }
 
@@ -292,7 +295,7 @@ class HostsSelectionTest {
     }
 
     private List<String> lines() {
-        return select().file().text().lines().skip(1).toList();
+        return select().forwardFile().text().lines().skip(1).toList();
     }
 
     private HostsSelection.Result select() {
@@ -313,7 +316,7 @@ class HostsSelectionTest {
         HostsSelection.Result last = HostsKeeper.State.of(file, resolved).selection();
         HostsSelection.Result result =
                 new HostsSelection(input, last, this::check, new MappedHosts(aliases, 1)).select();
-        file = result.file();
+        file = result.forwardFile();
         resolved = result.resolved();
         return result;
     }

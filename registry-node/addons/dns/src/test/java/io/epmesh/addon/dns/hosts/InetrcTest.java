@@ -95,7 +95,7 @@ class InetrcTest {
     private static Inetrc inetrc(String... resolvConf) {
         return new Inetrc(
                 Optional.of(PEER),
-                Path.of("/my \"data\\"),
+                Path.of("/my \"data\\/hosts"),
                 new SystemResolver(ResolvConf.parse(List.of(resolvConf)), "h1", Optional.empty()));
     }
 }
