@@ -84,8 +84,7 @@ final class ReleasedDataTest {
                         new LocalNodes(self),
                         _ -> new FakeNetwork(),
                         bugs::add,
-                        IdentityRenewal.Threads.create(bugs::add, _ -> HANG),
-                        _ -> {})) {
+                        IdentityRenewal.Threads.create(bugs::add, _ -> HANG))) {
             replication.publish();
             NameTable table = replication.table();
             lines.add("peer " + replication.identity().peer());

@@ -12,7 +12,6 @@ import io.epmesh.core.mesh.DataDirectory;
 import io.epmesh.core.mesh.HostNamePropagation;
 import io.epmesh.core.mesh.IdentityRenewal;
 import io.epmesh.core.mesh.Replication;
-import io.epmesh.core.mesh.RestartingPeers;
 import io.epmesh.core.network.PeerNetwork;
 import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.handshake.DistributionHandshake;
@@ -66,8 +65,7 @@ public record RegistryParts(
                         nodes,
                         network::create,
                         onBug,
-                        IdentityRenewal.Threads.create(onBug, deadlines),
-                        task -> schedule(scheduler, task, RestartingPeers.LIMIT.toMillis()));
+                        IdentityRenewal.Threads.create(onBug, deadlines));
         RestartRecovery adoption = new RestartRecovery(configuration, onBug, deadlines);
         NodeEffects effects =
                 new NodeEffects(

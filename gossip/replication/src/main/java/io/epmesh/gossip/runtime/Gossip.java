@@ -97,7 +97,6 @@ public final class Gossip implements AutoCloseable {
     private final Watchdog watchdog = new Watchdog();
     private final Map<Long, CompletableFuture<WriteOutcome>> writes = new HashMap<>();
     private final AtomicBoolean ownDirty = new AtomicBoolean();
-    private final AtomicBoolean needsRepublishing = new AtomicBoolean();
     private final AtomicLong tickets = new AtomicLong();
     private final Thread thread;
 
@@ -249,13 +248,6 @@ public final class Gossip implements AutoCloseable {
         if (!ownDirty.getAndSet(true)) {
             inbox.wake();
         }
-    }
-
-    /// Makes the gossip thread publish the current snapshot again, with no changes. This is for a
-    /// listener whose view of the snapshot depends on time.
-    public void republish() {
-        needsRepublishing.set(true);
-        inbox.wake();
     }
 
     /// Makes several changes of mappings, all or none.
@@ -416,9 +408,6 @@ public final class Gossip implements AutoCloseable {
                 roundTrips = replica.roundTrips();
                 mappings = replica.mappings();
                 carryOut(replica.ready());
-                if (needsRepublishing.getAndSet(false)) {
-                    listener.published(snapshot, new Changes(Map.of(), Set.of(), Set.of()));
-                }
                 hasCaughtUp = replica.hasCaughtUp(); // only now is that state published
                 replica.statusQueries().completeFinished(now);
                 replica.sameMeshCheck().drainVerdict().ifPresent(this::follow);

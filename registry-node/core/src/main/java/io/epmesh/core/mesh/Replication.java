@@ -33,6 +33,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
@@ -54,7 +55,6 @@ public final class Replication
     private final List<BiConsumer<Snapshot, Changes>> snapshotListeners =
             new CopyOnWriteArrayList<>();
     private final MembersFile membersFile;
-    private final RestartingPeers restarting;
     private final DataModes modes;
     private volatile NameHistory history;
     private volatile RememberedMembers members = RememberedMembers.NONE;
@@ -65,7 +65,6 @@ public final class Replication
     /// @param export saves the mappings if this host moves to another mesh
     /// @param networks creates the network of an identity
     /// @param onBug called when a broken invariant has stopped gossip: the peer must stop too
-    /// @param afterRestartLimit runs a task after [RestartingPeers#LIMIT]
     public Replication(
             Path directory,
             String mesh,
@@ -73,8 +72,7 @@ public final class Replication
             LocalNodes nodes,
             Function<Identity, Network> networks,
             Consumer<Throwable> onBug,
-            IdentityRenewal.Threads threads,
-            Consumer<Runnable> afterRestartLimit)
+            IdentityRenewal.Threads threads)
             throws DataDirectory.InUseException, IOException {
         this.directory = directory;
         this.export = export;
@@ -83,13 +81,10 @@ public final class Replication
         this.onBug = onBug;
         this.renewal = new IdentityRenewal(this, directory, mesh, threads);
         this.history = begin(identity(), random);
-        this.restarting = new RestartingPeers(afterRestartLimit, this::republish);
         this.membersFile = new MembersFile(directory, () -> members.all(), nodes::hosts, onBug);
         this.modes = new DataModes(directory, onBug);
         if (identity().persistent()) {
-            List<RememberedMember> saved = membersFile.read();
-            members = RememberedMembers.of(saved, Instant.now());
-            restarting.addRemembered(saved, Instant.now());
+            members = RememberedMembers.of(membersFile.read(), Instant.now());
         }
     }
 
@@ -107,13 +102,6 @@ public final class Replication
         Gossip now = gossip;
         if (now != null) { // otherwise gossip reads them when it starts
             now.ownChanged();
-        }
-    }
-
-    private void republish() {
-        Gossip now = gossip;
-        if (now != null) { // otherwise its first snapshot is still to come
-            now.republish();
         }
     }
 
@@ -235,9 +223,7 @@ public final class Replication
             before = begin(identity(), random);
             members = RememberedMembers.of(members.all(), Instant.now());
         }
-        NameTable last = before.table();
-        Set<PeerHosts.Host> restartingNow = restarting.next(last, snapshot, changes);
-        history = before.next(last.next(snapshot, changes, restartingNow));
+        history = before.next(before.table().next(snapshot, changes, absentHosts(snapshot)));
         remember(changes);
         nodes.publishDuplicateNames(history.table().peerHosts().sameNamePeersHere());
         events.add(NameEvents.between(before.table(), history.table(), changes, runs));
@@ -248,6 +234,14 @@ public final class Replication
         if (history.version().number() != before.version().number()) {
             nameListeners.forEach(Runnable::run);
         }
+    }
+
+    /// The hosts that this peer remembers, and that gossip has not reported since its start.
+    private Set<PeerHosts.Host> absentHosts(Snapshot snapshot) {
+        return absentMembers().stream()
+                .filter(it -> !snapshot.owners().containsKey(it.id()))
+                .map(it -> PeerHosts.Host.of(it.id(), it.description(), false))
+                .collect(Collectors.toSet());
     }
 
     @SuppressWarnings("ReferenceEquality") // equals would walk all members at each change of a name

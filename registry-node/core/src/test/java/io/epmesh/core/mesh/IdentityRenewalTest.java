@@ -293,8 +293,7 @@ class IdentityRenewalTest {
                         nodes,
                         _ -> newNetwork(),
                         bugs::add,
-                        threads,
-                        _ -> {});
+                        threads);
         replication.start();
         return replication.identity();
     }

@@ -83,8 +83,7 @@ class ReplicatedMeshTest {
                         nodes,
                         _ -> new FakeNetwork(),
                         ReplicatedMeshTest::failOnBug,
-                        IdentityRenewal.Threads.create(ReplicatedMeshTest::failOnBug, _ -> HANG),
-                        _ -> {});
+                        IdentityRenewal.Threads.create(ReplicatedMeshTest::failOnBug, _ -> HANG));
 
         view = view(List.of(), mesh.own(1));
     }

@@ -194,8 +194,7 @@ class ReplicationTest {
                         nodes,
                         this::network,
                         bugs::add,
-                        IdentityRenewal.Threads.create(bugs::add, _ -> HANG),
-                        _ -> {});
+                        IdentityRenewal.Threads.create(bugs::add, _ -> HANG));
         open = Optional.of(replication);
         return replication;
     }

@@ -30,13 +30,13 @@ import org.pcollections.PMap;
 ///
 /// @param descriptions the decoded descriptions of the snapshot's peers
 /// @param hosts the hosts of those peers
-/// @param restarting the hosts whose peers are down or missing, but may only be restarting
+/// @param absent the hosts that this peer remembers from before its start, and the snapshot lacks
 record EntryDecoder(
         PeerId self,
         Snapshot snapshot,
         PMap<PeerId, PeerDescription> descriptions,
         PeerHosts hosts,
-        Set<PeerHosts.Host> restarting) {
+        Set<PeerHosts.Host> absent) {
     static EntryDecoder empty(PeerId self) {
         Snapshot nothing = new Snapshot(self, HashTreePMap.empty(), HashTreePMap.empty());
         return new EntryDecoder(
@@ -46,7 +46,7 @@ record EntryDecoder(
     /// The decoder of the next snapshot.
     ///
     /// @param changed the peers whose phase or description may differ
-    EntryDecoder next(Snapshot newer, Set<PeerId> changed, Set<PeerHosts.Host> restartingNow) {
+    EntryDecoder next(Snapshot newer, Set<PeerId> changed, Set<PeerHosts.Host> absentNow) {
         PMap<PeerId, PeerDescription> after = descriptions;
         for (PeerId peer : changed) {
             OwnerView owner = newer.owners().get(peer);
@@ -59,7 +59,7 @@ record EntryDecoder(
                             : after.minus(peer);
         }
         return new EntryDecoder(
-                self, newer, after, hosts.next(newer, after, changed), restartingNow);
+                self, newer, after, hosts.next(newer, after, changed), absentNow);
     }
 
     /// Decodes the registration that `ref` points to. Returns empty if the value is missing, its

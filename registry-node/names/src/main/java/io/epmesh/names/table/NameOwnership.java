@@ -12,8 +12,7 @@ import java.util.List;
 /// somebody has started on h1. Plain Erlang would never connect to such a *foreign* node, so
 /// lookups never return it.
 ///
-/// A host holds its names while its peer is up or restarting. After that it holds a node's name
-/// until the other peers find that the node is gone, and then a standby may take the name.
+/// A host holds its names until it leaves the mesh or is forgotten, also while its peer is down.
 ///
 /// @param held all entries of one full name
 record NameOwnership(List<RankedEntry> held, EntryDecoder view) {
@@ -24,7 +23,7 @@ record NameOwnership(List<RankedEntry> held, EntryDecoder view) {
         PeerId owner = one.ref().owner().get();
         String name = one.entry().node().host();
         List<Host> named = new ArrayList<>(view.hosts().withName(name));
-        view.restarting().stream().filter(it -> it.names().contains(name)).forEach(named::add);
+        view.absent().stream().filter(it -> it.names().contains(name)).forEach(named::add);
         if (named.stream().anyMatch(host -> host.peer().equals(owner))) {
             return false;
         }
@@ -34,7 +33,7 @@ record NameOwnership(List<RankedEntry> held, EntryDecoder view) {
                 || named.stream().anyMatch(host -> host.has(origin))) {
             return false;
         }
-        List<PeerId> holders = named.stream().filter(this::holdsName).map(Host::peer).toList();
+        List<PeerId> holders = named.stream().map(Host::peer).toList();
         boolean isMapped = held.stream().anyMatch(it -> leadsElsewhere(it, owner, origin));
         return !PeerHosts.mayClaim(owner, holders, isMapped);
     }
@@ -42,15 +41,6 @@ record NameOwnership(List<RankedEntry> held, EntryDecoder view) {
     private static boolean hasAddressAsName(NodeEntry node, String origin) {
         return Addresses.parseRemote(node.node().host()).isPresent()
                 && node.address().equals(origin);
-    }
-
-    private boolean holdsName(Host host) {
-        return host.isLiving()
-                || view.restarting().contains(host)
-                || held.stream()
-                        .filter(it -> it.ref().owner().filter(host.peer()::equals).isPresent())
-                        // Nobody would find out that a node is gone if it may not be probed.
-                        .anyMatch(it -> it.entry().mayProbe());
     }
 
     /// Whether an entry is a mapping to another host than the one on which a node has registered.

@@ -87,7 +87,7 @@ public final class NameTable {
                 new Difference(List.of(), List.of(), List.of()));
     }
 
-    /// The table of the next snapshot, if no peer is restarting.
+    /// The table of the next snapshot, if no remembered host is missing from it.
     ///
     /// @param changes how it differs from this table's
     public NameTable next(Snapshot newer, Changes changes) {
@@ -97,9 +97,10 @@ public final class NameTable {
     /// The table of the next snapshot.
     ///
     /// @param changes how it differs from this table's
-    /// @param restarting the hosts whose peers may only be restarting; they keep their names
-    public NameTable next(Snapshot newer, Changes changes, Set<PeerHosts.Host> restarting) {
-        return new TableUpdate(this, newer, changes, restarting).run();
+    /// @param absent the hosts that this peer remembers, and the snapshot lacks; they keep
+    ///   their names
+    public NameTable next(Snapshot newer, Changes changes, Set<PeerHosts.Host> absent) {
+        return new TableUpdate(this, newer, changes, absent).run();
     }
 
     EntryIndex entryIndex() {

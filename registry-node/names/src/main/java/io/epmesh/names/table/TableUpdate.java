@@ -42,7 +42,7 @@ final class TableUpdate {
     /// The registrations in the next snapshot, for the names where they may differ.
     private final Map<FullName, List<RankedEntry>> registered = new HashMap<>();
 
-    TableUpdate(NameTable before, Snapshot newer, Changes changes, Set<PeerHosts.Host> restarting) {
+    TableUpdate(NameTable before, Snapshot newer, Changes changes, Set<PeerHosts.Host> absent) {
         this.before = before;
         this.changes = changes;
         this.reloaded = new HashSet<>(changes.owners());
@@ -52,7 +52,7 @@ final class TableUpdate {
                         reloaded.add(owner);
                     }
                 });
-        this.now = before.decoder().next(newer, reloaded, restarting);
+        this.now = before.decoder().next(newer, reloaded, absent);
     }
 
     NameTable run() {
@@ -196,11 +196,11 @@ final class TableUpdate {
                         .filter(id -> !hostsBefore.ofPeer(id).equals(now.hosts().ofPeer(id)))
                         .flatMap(id -> Stream.of(hostsBefore.ofPeer(id), now.hosts().ofPeer(id)))
                         .flatMap(Optional::stream);
-        Set<PeerHosts.Host> wasRestarting = before.decoder().restarting();
-        Stream<PeerHosts.Host> restartChanged =
-                Stream.concat(wasRestarting.stream(), now.restarting().stream())
-                        .filter(it -> wasRestarting.contains(it) != now.restarting().contains(it));
-        return Stream.concat(changed, restartChanged)
+        Set<PeerHosts.Host> wasAbsent = before.decoder().absent();
+        Stream<PeerHosts.Host> absenceChanged =
+                Stream.concat(wasAbsent.stream(), now.absent().stream())
+                        .filter(it -> wasAbsent.contains(it) != now.absent().contains(it));
+        return Stream.concat(changed, absenceChanged)
                 .flatMap(host -> host.names().stream())
                 .distinct()
                 .toList();

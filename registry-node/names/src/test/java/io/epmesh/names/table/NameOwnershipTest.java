@@ -75,40 +75,31 @@ class NameOwnershipTest {
     }
 
     @Test
-    void restartingPeer_keepsItsName_untilItCountsAsDead() {
-        mesh.register(1, node("h2", 9001, 10));
-        NameTable up = mesh.publish(NameTable.empty(id(3)), 3);
-        Host h2 = up.peerHosts().ofPeer(id(2)).orElseThrow();
-        mesh.phase(2, Phase.ORPHANED);
-
-        NameTable restarting = up.next(mesh.snapshot(3), mesh.changes(), Set.of(h2));
-        NameTable dead = restarting.next(mesh.snapshot(3), NONE, Set.of());
-
-        assertThat(port(restarting, APP)).isEmpty();
-        assertThat(port(dead, APP)).hasValue(9001);
-        assertThat(dead.changed()).containsExactly(APP);
-    }
-
-    @Test
-    void restartingPeerThatTheMeshLacksAfterItsOwnRestart_keepsItsName() {
-        Host h2 = mesh.table(3).peerHosts().ofPeer(id(2)).orElseThrow();
-        mesh.drop(2);
-        mesh.register(1, node("h2", 9001, 10));
-
-        NameTable table = NameTable.empty(id(3)).next(mesh.snapshot(3), mesh.changes(), Set.of(h2));
-
-        assertThat(port(table, APP)).isEmpty();
-    }
-
-    @Test
-    void standby_takesTheNameOnlyWhenTheDeadPeersNodeIsGone() {
+    void hostWhosePeerAndNodeAreDown_keepsItsName_untilItIsDropped() {
         mesh.register(2, node("h2", 9002, 10));
         mesh.register(1, node("h2", 9001, 20));
         mesh.phase(2, Phase.ORPHANED);
         assertThat(port(mesh.table(3), APP)).hasValue(9002);
 
         mesh.setCheckResults(2, Map.of("app", EntryCheckResult.GONE));
+        assertThat(port(mesh.table(3), APP)).isEmpty();
+
+        mesh.drop(2);
         assertThat(port(mesh.table(3), APP)).hasValue(9001);
+    }
+
+    @Test
+    void hostThatIsOnlyRemembered_keepsItsName_untilItIsForgotten() {
+        Host h2 = mesh.table(3).peerHosts().ofPeer(id(2)).orElseThrow();
+        mesh.drop(2);
+        mesh.register(1, node("h2", 9001, 10));
+
+        NameTable table = NameTable.empty(id(3)).next(mesh.snapshot(3), mesh.changes(), Set.of(h2));
+        NameTable forgotten = table.next(mesh.snapshot(3), NONE, Set.of());
+
+        assertThat(port(table, APP)).isEmpty();
+        assertThat(port(forgotten, APP)).hasValue(9001);
+        assertThat(forgotten.changed()).containsExactly(APP);
     }
 
     @Test

@@ -439,8 +439,7 @@ class MeshRulesTest {
                         nodes,
                         _ -> new FakeNetwork(),
                         MeshRulesTest::failOnBug,
-                        IdentityRenewal.Threads.create(MeshRulesTest::failOnBug, _ -> HANG),
-                        _ -> {});
+                        IdentityRenewal.Threads.create(MeshRulesTest::failOnBug, _ -> HANG));
         rules =
                 new MeshRules(
                         () -> mesh.table(1),
