@@ -1,11 +1,9 @@
 %% The lookups of epmdless_client and epmdless_static.
 %%
 %% The original epmdless library connects to the address that a node's host name resolves to, at the
-%% port from add_node or otherwise at a fallback port. This module does the same wherever that
-%% works. The mesh adds the nodes, ports and addresses that the original would not know. If the
-%% name resolves to another address of the node's host, that network is used, whether or not it is
-%% up. If the mesh does not know the resolved address, the host may have moved, and only a test
-%% connection tells.
+%% port from add_node or otherwise at a fallback port. For mapped nodes, this module does the same
+%% wherever that works: a mapping may be outdated, and only a test connection tells. All other nodes
+%% are left to the client's lookup, and those that the mesh lacks are expected at the fallback port.
 -module(epmdless_lookup).
 
 -export([address_please/4, plain_address/4, port_please/4]).
@@ -74,10 +72,10 @@ tunnel_port(Name, Host) ->
             error
     end.
 
-by_name(Name, Host, Family, Fallback, {ok, _, _, _} = InMesh) ->
+by_name(Name, Host, Family, Fallback, {ok, _, _, _} = InMesh) when Fallback =/= none ->
     {ok, Node} = epmesh_text:full_name(Name, Host),
     case entry(Node, epmesh_self:is_forwarded()) of
-        {ok, Entry} ->
+        {ok, #{source := mapping, type := normal} = Entry} ->
             case is_relay(InMesh, Entry) of
                 true -> InMesh;
                 false -> against_name(Entry, Host, Family, Fallback, InMesh)
@@ -93,8 +91,8 @@ by_name(Name, Host, Family, _Fallback, {error, eafnosupport} = Error) ->
         {ok, #{port := Port}} -> named(Host, Port, Family);
         {error, _} -> Error
     end;
-by_name(_Name, _Host, _Family, _Fallback, NotInMesh) ->
-    NotInMesh.
+by_name(_Name, _Host, _Family, _Fallback, InMesh) ->
+    InMesh.
 
 entry(_Node, _IsForwarded = true) -> {error, forwarded};
 entry(Node, false) -> epmesh_directory:lookup(Node).
@@ -106,28 +104,23 @@ is_relay({ok, Address, Port, _}, #{port := Listed, address := At}) ->
     epmesh_this_host:is_loopback(Address) andalso
         (Port =/= Listed orelse is_tuple(At) andalso not epmesh_this_host:is_own_address(At)).
 
-against_name(#{source := mapping}, _Host, _Family, none, InMesh) ->
-    InMesh;
-%% Skip the test connection: a C node may not tolerate a connection that sends nothing.
-against_name(#{type := hidden}, _Host, _Family, _Fallback, InMesh) ->
-    InMesh;
 %% A mapping with an explicit host, or with a port other than the fallback port, has priority. The
 %% resolved host name and the fallback port are used only if the mapped port does not answer.
-against_name(#{source := mapping, port := Port} = Entry, Host, Family, {_, Common}, InMesh) when
+against_name(#{port := Port} = Entry, Host, Family, {_, Common}, InMesh) when
     Common =/= Port; is_map_key(explicit_host, Entry)
 ->
     case probe(InMesh) of
         open -> InMesh;
         _ -> fall_back(Host, InMesh, if_open(named(Host, Common, Family), InMesh))
     end;
-against_name(Entry, Host, Family, _Fallback, {ok, _, Port, Version} = InMesh) ->
+against_name(_Entry, Host, Family, _Fallback, {ok, _, Port, Version} = InMesh) ->
     case at_port(resolve_or_use(Host, Family, InMesh), Port, Version) of
         {error, _} ->
             InMesh;
         InMesh ->
             InMesh;
-        {ok, Address, _, _} = Named ->
-            case not is_among_networks(Address, Entry) andalso should_fall_back(Named, InMesh) of
+        Named ->
+            case should_fall_back(Named, InMesh) of
                 true -> fall_back(Host, Named, InMesh);
                 false -> Named
             end

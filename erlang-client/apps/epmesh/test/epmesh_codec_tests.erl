@@ -24,6 +24,7 @@ requests() ->
         {"names", names},
         {"lookup", {lookup, <<"a@h1">>}},
         {"reservation", {reservation, <<"a@h1">>}},
+        {"entries", {entries, <<"a@h2">>}},
         {"resolved-host", {resolved_host, <<"h2">>}},
         {"names-local-match", {names_here, <<"räbbit*"/utf8>>}},
         {"peers", peers},
@@ -176,9 +177,16 @@ hasOtherAddresses_agreesWithTheDecodedRecord_test() ->
      || {_, _, Record} <- [WithOthers | Names]
     ].
 
+hostAddresses_markAnEntryAsInDoubt_test() ->
+    {answer, ?ANSWERED, {part, false, [{_, _, Record}]}} = decoded("answer-entries"),
+    ?assertMatch(#{host_addresses := [{10, 0, 0, 2}]}, epmesh_entry_codec:node_info(Record)),
+    ?assert(epmesh_entry_codec:is_in_doubt(Record)),
+    {answer, ?ANSWERED, {found, {_, _, Certain}}} = decoded("answer-lookup-other-addresses"),
+    ?assertNot(epmesh_entry_codec:is_in_doubt(Certain)).
+
 resolvedHost_isRead_test() ->
     ?assertEqual(
-        {answer, ?ANSWERED, {resolved_host, [{10, 8, 0, 2}], answers}},
+        {answer, ?ANSWERED, {resolved_host, [{10, 8, 0, 2}]}},
         decoded("answer-resolved-host")
     ).
 

@@ -5,9 +5,7 @@
 -include_lib("eunit/include/eunit.hrl").
 
 -define(ENTRY, {<<"a@h">>, {{10, 0, 0, 1}, 4000, 6}, <<>>}).
--define(LISTED, {ok, {10, 0, 0, 1}, 4000, 6}).
-%% The same node, in the network to which its host's name resolves.
--define(DIRECT, {ok, {10, 8, 0, 1}, 4000, 6}).
+-define(DIRECT, {ok, {10, 0, 0, 1}, 4000, 6}).
 -define(LOOPBACK, {ok, {127, 0, 0, 1}, 4000, 6}).
 -define(LISTENER, {{127, 0, 0, 1}, 5000}).
 -define(AT_LISTENER, {ok, {127, 0, 0, 1}, 5000, 6}).
@@ -22,6 +20,9 @@ withoutAnEntry_test_() ->
         {"a node in this container", Neighbour#{is_relayed => false}, {dial, ?LOOPBACK}},
         {"a tool's own node", Container#{in_container => reserved}, {dial, {error, not_running}}},
         {"an unknown node", #{peer => local, is_tunnel => false, listing => unlisted}, unlisted},
+        {"a name that means another node",
+            #{peer => local, is_tunnel => false, listing => {outside, ?LOOPBACK}},
+            {dial, ?LOOPBACK}},
         {"from a container", Container#{in_container => undefined, listing => unlisted}, unlisted}
     ]).
 
@@ -81,7 +82,7 @@ listed(remote, Relay) ->
     (listed(local, Relay))#{peer := remote, in_container => undefined}.
 
 routed(Peer, Relay, Route) ->
-    (listed(Peer, Relay))#{direct => ?DIRECT, own_addresses => [?LISTED, ?DIRECT], route => Route}.
+    (listed(Peer, Relay))#{direct => ?DIRECT, route => Route}.
 
 rows(Entry, Rows) ->
     [{Title, fun() -> check(Facts, {Way, Entry}) end} || {Title, Facts, Way} <- Rows].

@@ -72,10 +72,12 @@ is_open(#{node := Node} = Entry) ->
     end.
 
 %% Tries the address that distribution has dialled, so that a VPN that is down is not a refusal.
-accepts(#{address := Listed, port := Port} = Entry) ->
+accepts(#{port := Port} = Entry) ->
     {_, Family} = epmesh_shared_state:registration(),
-    Address = epmesh_network:address(Entry, Listed, Family),
-    case epmesh_resolver:connect(Address, Port, [], ms(refusal)) of
-        {ok, Socket} -> gen_tcp:close(Socket) =:= ok;
-        {error, _} -> false
+    case epmesh_network:address(Entry, Family) of
+        {ok, Address} -> is_connected(epmesh_resolver:connect(Address, Port, [], ms(refusal)));
+        {error, timeout} -> false
     end.
+
+is_connected({ok, Socket}) -> gen_tcp:close(Socket) =:= ok;
+is_connected({error, _}) -> false.

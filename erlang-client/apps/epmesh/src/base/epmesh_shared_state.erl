@@ -102,15 +102,15 @@ has_timed_out(Host, WithinMs) ->
     At = get({timed_out, Host}, false),
     is_integer(At) andalso erlang:monotonic_time(millisecond) - At < WithinMs.
 
-%% The addresses to which a host name last resolved. Written by epmesh_network, which also runs in
+%% The addresses to which a host name last resolved. Written by epmesh_host_name, which also runs in
 %% VMs that have not started the client.
 
 -spec set_host_addresses(Host :: binary(), inet | inet6, [inet:ip_address()]) -> ok.
 set_host_addresses(Host, Family, Addresses) ->
     set_if_started({addresses, binary:copy(Host), Family}, Addresses).
 
--spec host_addresses(Host :: binary(), inet | inet6) -> [inet:ip_address()].
-host_addresses(Host, Family) -> get({addresses, Host, Family}, []).
+-spec host_addresses(Host :: binary(), inet | inet6) -> [inet:ip_address()] | undefined.
+host_addresses(Host, Family) -> get({addresses, Host, Family}, undefined).
 
 %% How often the session has moved on to the next peer in EPMESH_PEER. Written by epmesh_session.
 

@@ -10,7 +10,7 @@
 %% does not list, if only mappings say where its host is.
 -module(epmesh_direct).
 
--export([address/4, port/3, beside_mappings/1, probe/2, locality/3]).
+-export([address/4, port/3, beside_mappings/1, probe/2, locality/2, source/1]).
 
 -import(epmesh_resolver, [unless_slow/3]).
 -import(epmesh_times, [ms/1]).
@@ -29,7 +29,7 @@ address(Record, Listed, Port, Family) ->
     end.
 
 prefer_loopback(Entry, Listed, Port, Family) ->
-    Locality = locality(Entry, Listed, Family),
+    Locality = locality(Entry, Listed),
     case Locality =/= remote andalso not is_bound_to_device() of
         true -> if_loopback(named(Entry, Locality, Port, Family), Entry, Locality, Listed, Port);
         false -> Listed
@@ -73,32 +73,39 @@ is_bound_to_device() ->
 %% Whether the node's address is `local`, `remote`, or has no route (`none`). Two cases count as
 %% remote so that they are never changed to loopback: a mapping with an explicit host, and any
 %% lookup from a container, whose loopback is not the host's.
--spec locality(epmesh_codec:node_info(), inet:ip_address(), inet | inet6) -> local | remote | none.
-locality(#{explicit_host := true}, _Address, _Family) ->
+-spec locality(epmesh_codec:node_info(), inet:ip_address()) -> local | remote | none.
+locality(#{explicit_host := true}, _Address) ->
     remote;
-locality(#{source := Source, peer := Peer}, Address, Family) ->
+locality(#{source := Source, peer := Peer}, Address) ->
     MayBeHere = Source =:= mapping orelse Peer =:= epmesh_shared_state:peer_id(),
     case MayBeHere andalso epmesh_situation:peer() =/= remote of
-        true -> kernel_locality(Address, Family);
+        true -> by_source(source(Address), Address);
         false -> remote
     end.
 
-%% Connecting a UDP socket sends nothing, but makes the kernel choose a source address. If that
-%% equals Address, the address is local. `none` means that there is no route, as when this host has
-%% just lost the address.
-kernel_locality(Address, Family) ->
-    case gen_udp:open(0, [Family, {active, false}]) of
+by_source(Address, Address) -> local;
+by_source(none, _Address) -> none;
+by_source(_Other, _Address) -> remote.
+
+%% The address from which this host would reach another. Connecting a UDP socket sends nothing, but
+%% makes the kernel choose it. `none` means that there is no route, as when this host has just lost
+%% the address.
+-spec source(inet:ip_address()) -> inet:ip_address() | none | unknown.
+source(Address) ->
+    case gen_udp:open(0, [family(Address), {active, false}]) of
         {ok, Socket} ->
             Source = gen_udp:connect(Socket, Address, 9) =:= ok andalso inet:sockname(Socket),
             ok = gen_udp:close(Socket),
             case Source of
-                {ok, {Address, _}} -> local;
-                {ok, _} -> remote;
+                {ok, {Own, _Port}} -> Own;
                 _ -> none
             end;
-        {error, _OutOfDescriptors} ->
-            remote
+        {error, _OutOfDescriptorsOrNoIpv6} ->
+            unknown
     end.
+
+family({_, _, _, _}) -> inet;
+family(_Address) -> inet6.
 
 %% Whether to assume that the node listens on loopback. A C node may not tolerate a test connection
 %% that sends nothing, so it is dialled at loopback only if its listed address has no route. A

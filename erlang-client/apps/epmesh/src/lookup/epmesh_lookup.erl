@@ -87,10 +87,12 @@ fact(in_container, #lookup{node = Node}) ->
 fact({is_relayed, Port}, #lookup{node = Node}) ->
     epmesh_situation:relay() =:= required andalso not epmesh_situation:is_tool() andalso
         is_listed_here(Node, Port);
-fact(listing, #lookup{node = Node}) ->
-    case entry(Node) of
-        {ok, {_, _, _} = Listed} -> {Listed, epmesh_situation:relay()};
-        _UnknownOrError -> unlisted
+fact(listing, #lookup{node = Node, family = Family}) ->
+    case entry(Node, infinity) of
+        {ok, {_, _, _} = Listed} ->
+            listing(epmesh_doubt:settle(Listed, Family), Listed, epmesh_situation:relay());
+        _UnknownOrError ->
+            unlisted
     end;
 fact({on_loopback, Listed}, #lookup{node = Node, family = Family}) ->
     on_loopback(Node, Listed, Family);
@@ -99,15 +101,21 @@ fact(is_carried, #lookup{node = Node}) ->
         {ok, Entry} -> epmesh_caller:carries(Entry);
         {error, _} -> true
     end;
-fact({direct, Listed}, #lookup{family = Family}) ->
-    reach(epmesh_network:endpoint(Listed, Family), Family);
-fact({own_addresses, {_, {Address, Port, Version}, Record}}, #lookup{family = Family}) ->
-    Others = maps:get(other_addresses, epmesh_entry_codec:node_info(Record), []),
-    [reach({It, Port, Version}, Family) || It <- [Address | Others], is_tuple(It)];
+fact({direct, {_, Endpoint, Record}}, #lookup{family = Family}) ->
+    case reach(Endpoint, Family) of
+        {error, eafnosupport} -> in_network(epmesh_entry_codec:node_info(Record), Family);
+        Found -> Found
+    end;
 fact(Route, #lookup{node = Node, family = Family}) when Route =:= route; Route =:= loopback_route ->
     epmesh_route:ask(Node, Family);
 fact({reach, Endpoint}, #lookup{family = Family}) ->
     reach(Endpoint, Family).
+
+%% A relay knows only the route to the listed entry, so for another one its host's epmd is asked.
+listing(listed, Listed, Relay) -> {Listed, Relay};
+listing({other, Other, _Address}, _Listed, none) -> {Other, none};
+listing({other, _Other, Address}, _Listed, _Relay) -> {outside, {ok, Address}};
+listing({unlisted, Found}, _Listed, _Relay) -> {outside, Found}.
 
 %% A remote shell with a fixed port and a loopback target, such as app@127.0.0.1, wants whatever
 %% listens at that port, often a tunnel. It must not reach a local node of the same name instead.
@@ -124,9 +132,9 @@ is_listed_here(Node, Port) ->
             false
     end.
 
-entry(Node) ->
+entry(Node, Timeout) ->
     case epmesh_directory:confirmed(Node) of
-        undefined -> epmesh_directory:ask(Node, ms(ask));
+        undefined -> epmesh_directory:ask(Node, min(Timeout, ms(ask)));
         Listed -> {ok, Listed}
     end.
 
@@ -154,12 +162,9 @@ open(unlisted, _Listed, #lookup{node = Node, host = Host, family = Family}) ->
     resolve_unlisted(Node, Host, Family);
 open({outage, Outage, Direct}, Listed, Lookup) ->
     open(epmesh_way:by_route(route_after(Outage, Lookup), Direct, facts(Lookup)), Listed, Lookup);
-%% A route from the peer leads to the relay if its port is not the registered one. Otherwise the
-%% connection is direct, and epmesh_direct may know a better endpoint.
-open({dial, {ok, Address, Port, Version}}, {_, {_, Port, _}, Record}, Lookup) ->
-    ok = epmesh_relay_permission:check(Record, Address),
-    Current = epmesh_direct:port(Record, Address, Port),
-    {ok, epmesh_direct:address(Record, Address, Current, Lookup#lookup.family), Current, Version};
+%% A route from the peer leads to the relay if its port is not the registered one.
+open({dial, {ok, _, Port, _} = Found}, {_, {_, Port, _}, Record}, #lookup{family = Family}) ->
+    direct(choose_network(Found, Record, Family), Record, Family);
 open({dial, Found}, _Listed, _Lookup) ->
     Found;
 %% A node without a name cannot identify itself to the peer, which needs that to apply cuts. So it
@@ -180,6 +185,34 @@ open(proxy, _Listed, #lookup{node = Node, family = Family}) ->
         {ok, Address, Port} -> {ok, Address, Port, version(Node)};
         Error -> Error
     end.
+
+%% This node chooses among the entry's addresses, because it may resolve names differently from its
+%% peer.
+choose_network({ok, Address, _, _} = Found, Record, Family) ->
+    case epmesh_entry_codec:has_other_addresses(Record) of
+        true ->
+            Entry = epmesh_entry_codec:node_info(Record),
+            All = [map_get(address, Entry) | maps:get(other_addresses, Entry, [])],
+            case lists:member({ok, Address}, [as_family(It, Family) || It <- All]) of
+                true -> in_network(Entry, Family);
+                false -> Found
+            end;
+        false ->
+            Found
+    end.
+
+in_network(#{port := Port, version := Version} = Entry, Family) ->
+    case epmesh_network:address(Entry, Family) of
+        {ok, Address} -> reach({Address, Port, Version}, Family);
+        Error -> Error
+    end.
+
+direct({ok, Address, Port, Version}, Record, Family) ->
+    ok = epmesh_relay_permission:check(Record, Address),
+    Current = epmesh_direct:port(Record, Address, Port),
+    {ok, epmesh_direct:address(Record, Address, Current, Family), Current, Version};
+direct(Error, _Record, _Family) ->
+    Error.
 
 route_after({outage, _Whose, Route}, #lookup{purpose = diagnosis}) ->
     Route;
@@ -305,14 +338,16 @@ port_please(Name, Host, Timeout) ->
     end.
 
 port_in_mesh(Node, Name, Host, Timeout) ->
-    case epmesh_directory:confirmed(Node) of
-        {_, {Address, Port, Version}, Record} ->
-            {port, epmesh_direct:port(Record, Address, Port), Version};
-        undefined ->
-            case epmesh_directory:ask(Node, min(Timeout, ms(ask))) of
-                {ok, {_, {_, Port, Version}, _}} -> {port, Port, Version};
-                _ -> plain_port(Name, Host, Timeout)
-            end
+    case entry(Node, Timeout) of
+        {ok, {_, _, _} = Listed} ->
+            case listing(epmesh_doubt:settle(Listed, inet), Listed, none) of
+                {{_, {Address, Port, Version}, Record}, none} ->
+                    {port, epmesh_direct:port(Record, Address, Port), Version};
+                {outside, Found} ->
+                    plain_port(Name, element(2, Found), Timeout)
+            end;
+        _UnknownOrError ->
+            plain_port(Name, Host, Timeout)
     end.
 
 plain_port(Name, Host, Timeout) ->

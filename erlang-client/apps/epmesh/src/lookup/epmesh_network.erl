@@ -6,44 +6,70 @@
 %% Runs in the process that connects, and may wait.
 -module(epmesh_network).
 
--export([endpoint/2, address/3, choose/4]).
-
--import(epmesh_resolver, [await/1, await/3]).
--import(epmesh_times, [ms/1]).
+-export([address/2, choose/4]).
 
 -type family() :: inet | inet6.
-
-%% The endpoint of a direct connection to a node of the mesh.
--spec endpoint(epmesh_codec:node_record(), family()) -> epmesh_names:endpoint().
-endpoint({_Node, {Listed, Port, Version} = Endpoint, Record}, Family) ->
-    IsIpv6 = is_tuple(Listed) andalso tuple_size(Listed) =:= 8,
-    case (IsIpv6 andalso Family =:= inet) orelse epmesh_entry_codec:has_other_addresses(Record) of
-        true -> {address(epmesh_entry_codec:node_info(Record), Listed, Family), Port, Version};
-        false -> Endpoint
-    end.
+-type address() :: inet:ip_address() | string().
 
 %% The address of a direct connection to the node of an entry. A host that advertises only IPv6
 %% lists its IPv4 nodes at that address too.
--spec address(epmesh_codec:node_info(), Listed :: inet:ip_address() | string(), family()) ->
-    inet:ip_address() | string().
-address(Entry, Listed, inet) when tuple_size(Listed) =:= 8 ->
-    case epmesh_direct:locality(Entry, Listed, inet6) of
-        remote -> by_name(Entry, Listed, inet);
-        _OnThisHost -> {127, 0, 0, 1}
+-spec address(epmesh_codec:node_info(), family()) -> {ok, address()} | {error, timeout}.
+address(#{address := Listed} = Entry, inet) when tuple_size(Listed) =:= 8 ->
+    case epmesh_direct:locality(Entry, Listed) of
+        remote -> by_name(Entry, inet);
+        _OnThisHost -> {ok, {127, 0, 0, 1}}
     end;
-address(Entry, Listed, Family) ->
-    by_name(Entry, Listed, Family).
+address(Entry, Family) ->
+    by_name(Entry, Family).
 
-by_name(#{node := Node, peer := Peer, other_addresses := Others}, Listed, Family) ->
-    case Peer =:= epmesh_shared_state:peer_id() andalso epmesh_situation:peer() =:= local of
-        true ->
-            Listed;
-        false ->
+by_name(#{node := Node, peer := Peer, address := Listed, other_addresses := All}, Family) ->
+    IsLocal = epmesh_situation:peer() =:= local,
+    IsHere = IsLocal andalso Peer =:= epmesh_shared_state:peer_id(),
+    Others = [It || not IsHere, It <- All, Family =:= inet6 orelse family(It) =:= inet],
+    %% An address that this host has too, such as that of docker0, does not lead to the other host.
+    case [It || It <- Others, epmesh_direct:source(It) =/= It] of
+        [] ->
+            {ok, Listed};
+        Usable ->
             [_Name, Host] = binary:split(Node, <<"@">>),
-            choose(resolve(Host, Family), Listed, Others, Family)
+            %% Callers on other hosts than the peer's have other resolvers.
+            AtPeer = [It || IsLocal, {earlier, It} <- [epmesh_host_name:at_peer(Host)]],
+            among(Host, Listed, Usable, Family, AtPeer)
     end;
-by_name(_HasOneAddress, Listed, _Family) ->
-    Listed.
+by_name(#{address := Listed}, _Family) ->
+    {ok, Listed}.
+
+among(Host, Listed, Others, Family, AtPeer) ->
+    Own = [It || [_ | _] = It <- [epmesh_shared_state:host_addresses(Host, Family)]],
+    Kept = kept(Own ++ AtPeer, Listed, Others, Family),
+    Patience = patience(Listed, Others),
+    IsInDoubt = Patience =:= required orelse AtPeer =:= [] orelse Kept =/= Listed,
+    case IsInDoubt andalso epmesh_host_name:resolve(Host, Family, [Listed | Others], Patience) of
+        {ok, Resolved} ->
+            case lists:any(fun(It) -> lists:member(It, [Listed | Others]) end, Resolved) of
+                true -> {ok, choose(Resolved, Listed, Others, Family)};
+                false -> {ok, Kept}
+            end;
+        {earlier, Earlier} ->
+            {ok, kept([Earlier | AtPeer], Listed, Others, Family)};
+        silent when Patience =:= required ->
+            {error, timeout};
+        _SilentOrNotAsked ->
+            {ok, Kept}
+    end.
+
+%% If earlier answers differ, the one that has chosen another network wins, since that may be a VPN.
+kept(Answers, Listed, Others, Family) ->
+    Chosen = [choose(Answer, Listed, Others, Family) || Answer <- Answers],
+    hd([Address || Address <- Chosen, Address =/= Listed] ++ [Listed]).
+
+%% A connection needs the name server's answer if this host is in a second network with the other.
+patience(Listed, Others) ->
+    Sources = [epmesh_direct:source(It) || It <- Others, family(It) =:= family(Listed)],
+    case lists:usort(Sources) -- [none, epmesh_direct:source(Listed)] of
+        [] -> short;
+        _ -> required
+    end.
 
 %% Chooses among the addresses of a host, given the addresses to which its name has Resolved. Those
 %% of the caller's family come first, and among them the Listed one.
@@ -62,96 +88,3 @@ choose(Resolved, Listed, Others, Family) ->
 
 family(Address) when tuple_size(Address) =:= 4 -> inet;
 family(_Address) -> inet6.
-
-%% The peer resolves the mesh's host names in the background, so asking it avoids the wait for a
-%% name server. Its answer counts only if this node would get the same one.
-resolve(Host, Family) ->
-    case inet_db:res_option(lookup) of
-        [file | Methods] ->
-            case inet_hosts:gethostbyname(binary_to_list(Host), Family) of
-                {ok, {hostent, _Name, _Aliases, _Family, _Length, Addresses}} -> Addresses;
-                {error, _} -> resolve(Host, Family, Methods)
-            end;
-        Methods ->
-            resolve(Host, Family, Methods)
-    end.
-
-resolve(Host, Family, Methods) ->
-    case by_peer_if(Methods =:= [native] andalso epmesh_situation:peer() =:= local, Host) of
-        {[_ | _] = Addresses, _} -> remember(Host, Family, Addresses);
-        {[], _} -> epmesh_shared_state:host_addresses(Host, Family);
-        _NoAnswer -> by_resolver(Host, Family)
-    end.
-
-by_peer_if(true, Host) -> by_peer(Host, epmesh_shared_state:outage());
-by_peer_if(false, _Host) -> not_asked.
-
-by_peer(Host, _Outage = undefined) ->
-    case epmesh_session:request({resolved_host, Host}, ms(current_port)) of
-        {ok, {resolved_host, Addresses, Resolver}} -> {Addresses, Resolver};
-        _NoPeer -> {undefined, untried}
-    end;
-by_peer(_Host, _Outage) ->
-    {undefined, untried}.
-
-%% If the name server is slow or fails, its last answer counts. A slow query continues in the
-%% background, so that the next connection has its answer.
-by_resolver(Host, Family) ->
-    Ask = fun() ->
-        {_, Query} = spawn_monitor(fun() -> exit(ask_resolver(Host, Family)) end),
-        Answer =
-            case await(Query, ms(resolve_local), {error, timeout}) of
-                {error, timeout} -> late(Query, Host, Family);
-                InTime -> InTime
-            end,
-        true = demonitor(Query, [flush]),
-        Answer
-    end,
-    case epmesh_resolver:unless_slow(Host, infinity, Ask) of
-        {ok, Addresses} -> Addresses;
-        _Failed -> epmesh_shared_state:host_addresses(Host, Family)
-    end.
-
-%% Without any answer, the connection could go to the wrong network. So a late query is awaited,
-%% unless there is an earlier answer, or the peer knows that the name server is down.
-late(Query, Host, Family) ->
-    case by_peer_if(epmesh_shared_state:host_addresses(Host, Family) =:= [], Host) of
-        {undefined, answers} ->
-            await(Query);
-        {undefined, untried} ->
-            warn_if_late(await(Query, ms(resolve), {error, timeout}), Host);
-        {undefined, fails} ->
-            warn_if_late({error, timeout}, Host);
-        {[_ | _] = Addresses, _} ->
-            _ = remember(Host, Family, Addresses),
-            {error, timeout};
-        _HasEarlierAnswerOrNone ->
-            {error, timeout}
-    end.
-
-warn_if_late({error, timeout} = Late, Host) ->
-    IsNode = not epmesh_situation:is_tool(),
-    case IsNode andalso epmesh_shared_state:is_first_warning({late, Host}) of
-        true ->
-            logger:warning(
-                "epmesh: the name server does not answer for ~ts, so this node dials the address "
-                "on which that host's peer gossips. If its nodes must be reached in another "
-                "network, set advertise there, or put the name into /etc/hosts.",
-                [Host]
-            ),
-            Late;
-        false ->
-            Late
-    end;
-warn_if_late(Answer, _Host) ->
-    Answer.
-
-ask_resolver(Host, Family) ->
-    case epmesh_resolver:addresses(Host, Family, ms(resolve_required)) of
-        {ok, Addresses} -> {ok, remember(Host, Family, Addresses)};
-        {error, _} = Error -> Error
-    end.
-
-remember(Host, Family, Addresses) ->
-    ok = epmesh_shared_state:set_host_addresses(Host, Family, Addresses),
-    Addresses.

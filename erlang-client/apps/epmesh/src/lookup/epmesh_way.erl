@@ -14,17 +14,17 @@
 %% - is_tunnel: whether a shell with a fixed port dials a loopback name.
 %% - in_container: the node's endpoint at the epmd on loopback, `reserved` or `undefined`.
 %% - is_relayed: whether the mesh lists that node, and its connections must pass the relay.
-%% - listing: the mesh's entry with epmesh_situation:relay/0, or `unlisted`.
+%% - listing: the mesh's entry with epmesh_situation:relay/0, or `unlisted`. If the name means a
+%%   node that the peer does not lead to, `outside` with its address.
 %% - on_loopback: where the entry would be if its node shared this node's loopback, or an error.
 %% - is_carried: whether a container's connection to the node goes through the peer.
-%% - direct: the entry's address in the network that this node chooses.
-%% - own_addresses: all of the entry's addresses.
+%% - direct: the entry's address. epmesh_lookup may still choose another network for it.
 %% - loopback_route, route: the peer's route, for on_loopback and for direct.
 %% - reach: an endpoint in the address family of distribution.
 -type fact() ::
     peer | is_tunnel | in_container | listing | is_carried | loopback_route | route
     | {is_relayed, inet:port_number()}
-    | {on_loopback | direct | own_addresses, epmesh_codec:node_record()}
+    | {on_loopback | direct, epmesh_codec:node_record()}
     | {reach, epmesh_names:endpoint()}.
 -type facts() :: fun((fact()) -> term()).
 %% - by_host_name: as erl_epmd does. unlisted: the same, or beside the host's mappings.
@@ -74,6 +74,8 @@ in_container({_, Port, _} = Endpoint, Facts) ->
 
 in_mesh(unlisted, _Peer, _Facts) ->
     {unlisted, undefined};
+in_mesh({outside, Found}, _Peer, _Facts) ->
+    {{dial, Found}, undefined};
 %% A node such as x@localhost that is listed at another address may share this node's loopback. Only
 %% the peer can tell.
 in_mesh({Listed, Relay}, Peer, Facts) ->
@@ -93,17 +95,7 @@ by_entry(Listed, none, _MayWait, Facts) ->
 by_entry(Listed, Relay, MayWait, Facts) ->
     case Relay =:= required andalso Facts(is_carried) of
         true -> relay;
-        false -> by_peers_route(Listed, MayWait, Facts)
-    end.
-
-%% A route to one of the node's own addresses means a direct connection. This node chooses the
-%% network for that, because it may resolve names differently from its peer.
-by_peers_route(Listed, MayWait, Facts) ->
-    Direct = Facts({direct, Listed}),
-    Way = ask_route(route, Direct, MayWait, Facts),
-    case lists:member(Way, [{dial, Own} || Own <- Facts({own_addresses, Listed})]) of
-        true -> {dial, Direct};
-        false -> Way
+        false -> ask_route(route, Facts({direct, Listed}), MayWait, Facts)
     end.
 
 ask_route(_Fact, {error, _} = Error, _MayWait, _Facts) ->

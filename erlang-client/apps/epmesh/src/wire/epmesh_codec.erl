@@ -44,7 +44,7 @@
     | mappings
     | readiness
     | knows_mesh
-    | {lookup, Node :: binary()}
+    | {lookup | entries, Node :: binary()}
     | {reservation, Node :: binary()}
     | {check_mapping, Node :: binary(), Creation :: non_neg_integer()}
     | {add_mapping, Node :: binary(), Host :: binary() | undefined, inet:port_number()}
@@ -104,7 +104,9 @@
     %% Present only in a mapping whose host differs from the host in the node's name.
     explicit_host => true,
     %% The host's addresses in other networks, if the node's name may choose among them.
-    other_addresses => [inet:ip_address(), ...]
+    other_addresses => [inet:ip_address(), ...],
+    %% The addresses of the node and its host, if the name may mean another node; see epmesh_doubt.
+    host_addresses => [inet:ip_address(), ...]
 }.
 
 -type mapping() :: #{
@@ -194,7 +196,7 @@
     | {knows_mesh, boolean()}
     | {reserved, boolean()}
     | {leads_here, boolean()}
-    | {resolved_host, [inet:ip_address()] | undefined, Resolver :: untried | answers | fails}
+    | {resolved_host, [inet:ip_address()] | undefined}
     | {found, node_record() | undefined}
     | {part, More :: boolean(), [node_record()] | [peer()] | [mapping()] | [row()]}
     | {part, More :: boolean(), [epmesh_cable_codec:outcome()]}
@@ -264,6 +266,8 @@ body(ping) ->
     {11, <<>>};
 body(readiness) ->
     {13, optional_string(undefined)};
+body({entries, Node}) ->
+    {23, string(Node)};
 body(knows_mesh) ->
     {22, <<>>};
 body({watch, Glob, Since}) ->
@@ -376,7 +380,7 @@ message(Type, Number, Body) ->
         Answer -> {answer, Number, Answer}
     end.
 
-answer(1, Body) ->
+answer(Type, Body) when Type =:= 1; Type =:= 23 ->
     part(Body, fun epmesh_entry_codec:node_record/1);
 answer(2, Body) ->
     {Node, _} = optional_field(Body, fun epmesh_entry_codec:node_record/1),
@@ -398,9 +402,8 @@ answer(17, Body) ->
     {LeadsHere, _} = bool(Body),
     {leads_here, LeadsHere};
 answer(21, Body) ->
-    {Addresses, B1} = optional_field(Body, fun addresses/1),
-    {Resolver, _} = choice(B1, [untried, answers, fails]),
-    {resolved_host, Addresses, Resolver};
+    {Addresses, _} = optional_field(Body, fun addresses/1),
+    {resolved_host, Addresses};
 answer(32, Body) ->
     {Kind, B1} = choice(Body, [changes, snapshot]),
     {More, B2} = bool(B1),

@@ -3,7 +3,7 @@
 -module(epmesh_entry_codec).
 
 -export([node_record/1, node_info/1, local_endpoint/2, peer/1, mapping/1, address/1]).
--export([has_address/2, has_other_addresses/1]).
+-export([has_address/2, has_other_addresses/1, is_in_doubt/1]).
 
 -import(epmesh_fields, [record/1, string_field/1, optional_field/2, list/2, choice/2, bool/1]).
 -import(epmesh_fields, [u8/1, u16/1, u32/1, i64/1, malformed/2]).
@@ -36,13 +36,28 @@ local_endpoint({Node, {_, Port, Version}, Record} = Listed, Peer) ->
         _ -> Listed
     end.
 
-%% Whether the record lists more than one address. Each lookup asks, and decoding the whole record
-%% would take as long as the rest of a lookup, so this only skips the fields of node_fields/1.
+%% Whether the record lists more than one address.
 -spec has_other_addresses(epmesh_codec:raw()) -> boolean().
-has_other_addresses(<<N:16, _Node:N/binary, _HostIs, A:16, _Address:A/binary, _:40, Rest/bits>>) ->
-    <<_:14/binary, _MayAsk, L:16, _Local:L/binary, _Explicit, Count:32, _/bits>> =
-        skip_creation(skip_peer(Rest)),
+has_other_addresses(Record) ->
+    <<Count:32, _/bits>> = address_lists(Record),
     Count > 0.
+
+%% Whether the record has host_addresses.
+-spec is_in_doubt(epmesh_codec:raw()) -> boolean().
+is_in_doubt(Record) ->
+    {_Others, Rest} = list(address_lists(Record), fun epmesh_fields:string_field/1),
+    host_addresses(Rest) =/= [].
+
+%% Each lookup reads these lists, and decoding the whole record would take as long as the rest of a
+%% lookup. So this only skips the earlier fields of node_fields/1.
+address_lists(<<N:16, _Node:N/binary, _HostIs, A:16, _Address:A/binary, _:40, Rest/bits>>) ->
+    <<_:14/binary, _MayAsk, L:16, _Local:L/binary, _Explicit, Lists/bits>> =
+        skip_creation(skip_peer(Rest)),
+    Lists.
+
+%% COMPAT(0.10.0): it does not send this list.
+host_addresses(<<>>) -> [];
+host_addresses(Bytes) -> element(1, list(Bytes, fun epmesh_fields:string_field/1)).
 
 skip_peer(<<0, Rest/bits>>) -> Rest;
 skip_peer(<<1, Size:16, _:Size/binary, Rest/bits>>) -> Rest.
@@ -68,7 +83,7 @@ node_fields(Record) ->
     {MayAsk, R15} = bool(R14),
     {Local, R16} = string_field(R15),
     {IsExplicit, R17} = bool(R16),
-    {Others, _} = list(R17, fun epmesh_fields:string_field/1),
+    {Others, R18} = list(R17, fun epmesh_fields:string_field/1),
     Info = #{
         node => Node,
         address => address(Address),
@@ -84,15 +99,18 @@ node_fields(Record) ->
         conflicting => Rank =/= sole,
         may_ask => MayAsk
     },
-    {other_addresses(Others, explicit_host(IsExplicit, Info)), Local}.
+    WithOthers = with_addresses(other_addresses, Others, explicit_host(IsExplicit, Info)),
+    {with_addresses(host_addresses, host_addresses(R18), WithOthers), Local}.
 
 explicit_host(true, Info) -> Info#{explicit_host => true};
 explicit_host(false, Info) -> Info.
 
-other_addresses(Texts, Info) ->
+with_addresses(_Key, [], Info) ->
+    Info;
+with_addresses(Key, Texts, Info) ->
     case [Address || Address <- lists:map(fun address/1, Texts), is_tuple(Address)] of
         [] -> Info;
-        Addresses -> Info#{other_addresses => Addresses}
+        Addresses -> Info#{Key => Addresses}
     end.
 
 %% The handshake version to start with: nodes before OTP 23 only speak 5.

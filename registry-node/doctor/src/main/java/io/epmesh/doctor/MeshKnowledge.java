@@ -25,6 +25,10 @@ record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<N
                 : new MeshKnowledge(node, Optional.empty(), Optional.empty());
     }
 
+    MeshKnowledge with(Optional<NodeEntry> other) {
+        return new MeshKnowledge(node, peer, other);
+    }
+
     List<PeerEntry> peers() {
         return peer.map(PortOccupant.Peer::peers).orElse(List.of());
     }

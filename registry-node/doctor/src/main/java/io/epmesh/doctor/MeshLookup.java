@@ -27,9 +27,14 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
 
     private static final int MAX_SUGGESTIONS = 3;
 
+    /// @param unused the entries of the name, if a caller on this host uses none of them
     /// @param byEpmd where the node listens according to its host's epmd
     /// @param answers whether the node identified itself there
-    void report(MeshKnowledge known, Optional<InetSocketAddress> byEpmd, boolean answers) {
+    void report(
+            MeshKnowledge known,
+            List<NodeEntry> unused,
+            Optional<InetSocketAddress> byEpmd,
+            boolean answers) {
         if (known.peer().isEmpty()) {
             results.wrong(
                     "mesh",
@@ -44,6 +49,8 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                     "mesh",
                     "this peer has not joined its mesh, and does not know %s".formatted(node),
                     readiness.reason());
+        } else if (!unused.isEmpty()) {
+            results.add(elsewhere(unused.getFirst(), answers));
         } else if (found.isEmpty()) {
             results.add(
                     byEpmd.flatMap(this::underAssumedName)
@@ -56,6 +63,16 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                 .ifPresent(
                         it -> new MappingConflicts(epmdPort, inspector, results).ofNode(it.node()));
         cables(hostNames(known.peer().get(), found));
+    }
+
+    private CheckResult elsewhere(NodeEntry entry, boolean answers) {
+        return new CheckResult(
+                "mesh",
+                answers,
+                "a node called %s is at %s, but here '%s' means another host, so it gets no calls"
+                        .formatted(node, text(entry), node.host()),
+                "if it is a copy, stop it; if it should get them, let the name resolve to its host,"
+                        + " or add the name to host-name there");
     }
 
     /// Finds the node under another host part, which its peer assumes because it cannot ask it.

@@ -4,6 +4,7 @@ import io.epmesh.api.config.HostAliases;
 import io.epmesh.api.config.ReportedSettings;
 import io.epmesh.api.report.Words;
 import io.epmesh.base.network.Addresses;
+import io.epmesh.doctor.inspection.EpmdResolution;
 import io.epmesh.doctor.inspection.Inspector;
 import io.epmesh.doctor.inspection.PortOccupant.Peer;
 import io.epmesh.doctor.inspection.QueryException;
@@ -27,6 +28,10 @@ import java.util.stream.Stream;
 final class NodeCheck {
     private final FullName node;
     private final MeshKnowledge known;
+
+    /// The entries of the name, if a caller on this host uses none of them.
+    private final List<NodeEntry> unused;
+
     private final RouteProber prober;
     private final Inspector inspector;
     private final CheckResults results;
@@ -40,11 +45,18 @@ final class NodeCheck {
         this.node = node;
         this.inspector = inspector;
         this.results = results;
-        known = MeshKnowledge.ask(node, epmdPort, inspector);
-        prober = new RouteProber(node, known.entry(), epmdPort, inspector);
+        MeshKnowledge listed = MeshKnowledge.ask(node, epmdPort, inspector);
+        EpmdResolution ordinary = new EpmdResolution(node, epmdPort, inspector);
+        MeantNode meant = new MeantNode(listed, ordinary, epmdPort, inspector);
+        known = listed.with(meant.entry());
+        unused = known.entry().isEmpty() ? meant.all().toList() : List.of();
+        prober = new RouteProber(node, known.entry(), epmdPort, ordinary, inspector);
         host = new HostLookup(node.host(), inspector).run(prober.ordinary, known);
         byEpmd = host.address().flatMap(prober.ordinary::byEpmd);
-        byClient = known.peer().flatMap(_ -> prober.byClient());
+        byClient =
+                known.entry().equals(listed.entry())
+                        ? known.peer().flatMap(_ -> prober.byClient())
+                        : prober.byMesh().findFirst();
         hasRemotePeer = inspector.hasRemotePeer();
         isLocalNode = known.isRegisteredHere() && !hasRemotePeer;
     }
@@ -70,7 +82,7 @@ final class NodeCheck {
                         && prober.isBeam()
                         && byEpmd.flatMap(at -> prober.dial(at).identity()).isPresent();
         new MeshLookup(node, prober.epmdPort, inspector, results)
-                .report(known, byEpmd, isOutsideMesh);
+                .report(known, unused, byEpmd, isOutsideMesh);
         if (isOutsideMesh && inspector.isForwarded()) {
             results.wrong(
                     PortCheck.ROUTE,

@@ -53,10 +53,19 @@ final class RouteProber {
     }
 
     RouteProber(FullName node, Optional<NodeEntry> entry, int epmdPort, Inspector inspector) {
+        this(node, entry, epmdPort, new EpmdResolution(node, epmdPort, inspector), inspector);
+    }
+
+    RouteProber(
+            FullName node,
+            Optional<NodeEntry> entry,
+            int epmdPort,
+            EpmdResolution ordinary,
+            Inspector inspector) {
         this.node = node;
         this.entry = entry;
         this.epmdPort = epmdPort;
-        this.ordinary = new EpmdResolution(node, epmdPort, inspector);
+        this.ordinary = ordinary;
         this.inspector = inspector;
     }
 
@@ -73,9 +82,24 @@ final class RouteProber {
                                 .map(host -> new InetSocketAddress(host, it.port())));
     }
 
-    /// Where a node with the Erlang client connects. Throws `QueryException` if no peer answers.
+    /// Where a node with the Erlang client connects. For a direct connection, it resolves the name
+    /// itself, and uses the peer's earlier answer only if that finds no address of the node's host.
+    /// Throws `QueryException` if no peer answers.
     Optional<InetSocketAddress> byClient() {
-        return inspector.route(epmdPort, node.toString());
+        return inspector
+                .route(epmdPort, node.toString())
+                .map(route -> isChosenByName(route) ? byMesh().findFirst().orElse(route) : route);
+    }
+
+    private boolean isChosenByName(InetSocketAddress route) {
+        return entry.filter(it -> !it.otherAddresses().isEmpty() && it.port() == route.getPort())
+                .filter(it -> it.isReachableAt(route.getAddress().getHostAddress()))
+                .filter(_ -> !inspector.isOwn(route.getAddress()))
+                .filter(it ->
+                        ordinary.hosts().stream()
+                                .map(InetAddress::getHostAddress)
+                                .anyMatch(it::isReachableAt))
+                .isPresent();
     }
 
     /// Whether the node is assumed to be an Erlang VM. False if the mesh or an epmd reports another

@@ -69,6 +69,29 @@ class NodeCheckTest {
     }
 
     @Test
+    void run_copyIsListed_andTheNamedHostsEpmdHasTheNode_checksThatNode() {
+        NodeEntry copy = entry(9200, NodeEntry.State.UP).at("192.0.2.1");
+        inspector.nodes.put("b@h2", copy.inDoubt(List.of("192.0.2.1")));
+        inspector.listed.put(Scope.MESH, List.of(copy));
+
+        assertThat(wrong()).isEmpty();
+        assertThat(results())
+                .extracting(CheckResult::text)
+                .anyMatch(it -> it.contains("192.0.2.1 port 9200, but here 'h2' means another"))
+                .contains("b@h2 answers there");
+    }
+
+    @Test
+    void run_onlyEntryLoses_namesIt() {
+        NodeEntry copy = entry(9200, NodeEntry.State.UP).at("192.0.2.1");
+        inspector.nodes.clear();
+        inspector.ports.clear();
+        inspector.listed.put(Scope.MESH, List.of(copy.as(NodeEntry.EntryRank.LOSER)));
+
+        assertThat(wrong()).anyMatch(it -> it.startsWith("mesh: a node called b@h2 is at"));
+    }
+
+    @Test
     void run_peerDoesNotAnswerTheLookup_isNotChecked() {
         inspector.isSlow = true;
         assertThat(results())
@@ -120,6 +143,7 @@ class NodeCheckTest {
                         true,
                         Optional.of("127.0.0.1"),
                         false,
+                        List.of(),
                         List.of()));
         inspector.hosts.put("h2", epmd.getAddress());
         inspector.ports.put(epmd, found(9100));

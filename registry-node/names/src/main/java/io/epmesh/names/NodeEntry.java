@@ -29,6 +29,9 @@ import java.util.OptionalLong;
 ///   of the node's name
 /// @param otherAddresses address literals at which the node is reached instead of `address`, if its
 ///   host part resolves to one of them; see [#addressFor]
+/// @param hostAddresses usually empty. If the mesh cannot tell that the name means this entry, the
+///   address literals of the node and its host. A caller then resolves the host part, and takes the
+///   entry only if the result is one of them, or leads to no such node
 public record NodeEntry(
         FullName node,
         HostIs hostIs,
@@ -45,10 +48,12 @@ public record NodeEntry(
         boolean mayProbe,
         Optional<String> localAddress,
         boolean hasExplicitHost,
-        List<String> otherAddresses) {
+        List<String> otherAddresses,
+        List<String> hostAddresses) {
 
     public NodeEntry {
         otherAddresses = List.copyOf(otherAddresses);
+        hostAddresses = List.copyOf(hostAddresses);
         Ranges.check("port", port, 0, 0xffff);
         creation.ifPresent(value -> Ranges.check("creation", value, 0, 0xffff_ffffL));
         if (address.isEmpty()) {
@@ -87,6 +92,7 @@ public record NodeEntry(
                 type == Type.NORMAL,
                 Optional.empty(),
                 false,
+                List.of(),
                 List.of());
     }
 
@@ -185,7 +191,30 @@ public record NodeEntry(
                 mayProbe,
                 localAddress,
                 hasExplicitHost,
-                otherAddresses);
+                otherAddresses,
+                hostAddresses);
+    }
+
+    /// {@return a copy of this entry with the given [#hostAddresses]}
+    public NodeEntry inDoubt(List<String> addresses) {
+        return new NodeEntry(
+                node,
+                hostIs,
+                address,
+                port,
+                type,
+                source,
+                state,
+                peer,
+                creation,
+                since,
+                protocol,
+                rank,
+                mayProbe,
+                localAddress,
+                hasExplicitHost,
+                otherAddresses,
+                addresses);
     }
 
     /// {@return whether another entry of the same full name exists, or the name is another host's}

@@ -189,7 +189,8 @@ public record PublishedNode(
                             mayProbe(description),
                             addresses.local(),
                             false,
-                            hasOwnAddress() ? List.of() : description.alternativeAddresses()));
+                            hasOwnAddress() ? List.of() : description.alternativeAddresses(),
+                            List.of()));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

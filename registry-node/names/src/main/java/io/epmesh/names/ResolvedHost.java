@@ -4,18 +4,12 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 
-/// What a peer's host knows about a host name of the mesh, without asking a name server.
+/// The last answer of a peer's resolver for a host name of the mesh. A caller uses it if its own
+/// resolver has no answer.
 ///
-/// @param addresses from the system's resolver, or otherwise from the peer's hosts file. Absent if
-///   the name has not been looked up yet, and an empty list if that has found nothing
-/// @param resolver tells a client without `addresses` how long its own lookup is worth waiting for
-public record ResolvedHost(Optional<List<InetAddress>> addresses, Resolver resolver) {
-    public static final ResolvedHost UNKNOWN = new ResolvedHost(Optional.empty(), Resolver.UNTRIED);
-
-    /// How the system's resolver has answered the peer's lookups of other names.
-    public enum Resolver {
-        UNTRIED,
-        ANSWERS,
-        FAILS
-    }
+/// @param addresses absent if the resolver has never answered, and an empty list if it has denied
+///   the name or refused the query. An address of a host with several networks stays until the name
+///   resolves to another of its addresses, or the host loses it
+public record ResolvedHost(Optional<List<InetAddress>> addresses) {
+    public static final ResolvedHost UNKNOWN = new ResolvedHost(Optional.empty());
 }

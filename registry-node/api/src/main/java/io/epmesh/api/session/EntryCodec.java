@@ -111,7 +111,8 @@ final class EntryCodec {
                     .bool(node.mayProbe())
                     .string(node.localAddress().orElse(""))
                     .bool(node.hasExplicitHost())
-                    .list(node.otherAddresses(), FieldWriter::string);
+                    .list(node.otherAddresses(), FieldWriter::string)
+                    .list(node.hostAddresses(), FieldWriter::string);
         });
     }
 
@@ -139,7 +140,9 @@ final class EntryCodec {
                 f.bool("mayProbe"),
                 Optional.of(f.string("localAddress")).filter(it -> !it.isEmpty()),
                 f.bool("explicitHost"),
-                f.list("otherAddresses", g -> g.string("address")));
+                f.list("otherAddresses", g -> g.string("address")),
+                // COMPAT(0.10.0): it does not send this.
+                f.hasMore() ? f.list("hostAddresses", g -> g.string("address")) : List.of());
     }
 
     static void peer(FieldWriter out, PeerEntry peer) {

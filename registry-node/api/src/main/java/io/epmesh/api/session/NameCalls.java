@@ -21,11 +21,6 @@ public final class NameCalls {
     private static final Codec<NodeEntry> NODE = new Codec<>(EntryCodec::node, EntryCodec::node);
     private static final Codec<Event> EVENT = new Codec<>(EntryCodec::event, EntryCodec::event);
     private static final Codec<Long> NUMBER = new Codec<>(FieldWriter::u32, in -> in.u32("watch"));
-    private static final List<ResolvedHost.Resolver> RESOLVERS =
-            List.of(
-                    ResolvedHost.Resolver.UNTRIED,
-                    ResolvedHost.Resolver.ANSWERS,
-                    ResolvedHost.Resolver.FAILS);
     private static final Codec<ResolvedHost> RESOLVED =
             new Codec<>(NameCalls::writeResolved, NameCalls::readResolved);
     private static final Codec<NameUpdate> UPDATE = new Codec<>(NameCalls::write, NameCalls::read);
@@ -37,6 +32,10 @@ public final class NameCalls {
     /// Finds a node by its full name, or by a short name of the peer's host.
     public static final Call<String, Optional<NodeEntry>> LOOKUP =
             Call.of(2, Rights.READER, Codec.text("node"), NODE.optional("node"));
+
+    /// Lists the entries of a full name, the winner first. Unlike [#LIST], it waits for no peer.
+    public static final Call<String, Part<NodeEntry>> ENTRIES =
+            Call.of(23, Rights.READER, Codec.text("node"), NODE.parts("nodes"));
 
     /// Asks whether a running peer has reserved a full name. A peer does so for an unlisted node
     /// that may still run, but has not answered its probes.
@@ -104,7 +103,9 @@ public final class NameCalls {
         out.optional(
                         host.addresses(),
                         (fields, all) -> fields.list(all, (f, it) -> f.string(it.getHostAddress())))
-                .choice(host.resolver(), RESOLVERS);
+                // COMPAT(0.10.0): its clients expect the resolver's state, for which 0 is
+                // "untried".
+                .u8(0);
     }
 
     private static ResolvedHost readResolved(FieldReader in) {
@@ -115,8 +116,7 @@ public final class NameCalls {
                         .map(all ->
                                 all.stream()
                                         .flatMap(it -> Addresses.parseRemote(it).stream())
-                                        .toList()),
-                in.choice("resolver", RESOLVERS));
+                                        .toList()));
     }
 
     private static void write(FieldWriter out, NameUpdate update) {

@@ -76,6 +76,7 @@ class MeshCodecTest extends CallTableTest {
                             Map.entry(
                                     "readiness",
                                     Request.of(PeerCalls.READINESS, Optional.of("h3"))),
+                            Map.entry("entries", Request.of(NameCalls.ENTRIES, "a@h2")),
                             Map.entry("knows-mesh", Request.of(PeerCalls.KNOWS_MESH)),
                             Map.entry("forget", Request.of(PeerCalls.FORGET, "h3")),
                             Map.entry("check-forget", Request.of(PeerCalls.CHECK_FORGET, "h3")),
@@ -167,8 +168,7 @@ class MeshCodecTest extends CallTableTest {
                                                     Optional.of(
                                                             List.of(
                                                                     InetAddress.ofLiteral(
-                                                                            "10.8.0.2"))),
-                                                    ResolvedHost.Resolver.ANSWERS))),
+                                                                            "10.8.0.2")))))),
                             Map.entry(
                                     "lookup-nothing",
                                     Answered.of(NameCalls.LOOKUP, Optional.empty())),
@@ -189,6 +189,17 @@ class MeshCodecTest extends CallTableTest {
                                     Answered.of(
                                             MappingCalls.LIST,
                                             new Part<>(false, List.of(Samples.MAPPING)))),
+                            Map.entry(
+                                    "entries",
+                                    Answered.of(
+                                            NameCalls.ENTRIES,
+                                            new Part<>(
+                                                    false,
+                                                    List.of(
+                                                            inTwoNetworks()
+                                                                    .inDoubt(
+                                                                            List.of(
+                                                                                    "10.0.0.2")))))),
                             Map.entry("knows-mesh", Answered.of(PeerCalls.KNOWS_MESH, true)),
                             Map.entry("status", Answered.of(PeerCalls.STATUS, Samples.DIVERGED)),
                             Map.entry(
@@ -288,7 +299,7 @@ class MeshCodecTest extends CallTableTest {
                 body.u8(node.get(at));
             }
             // mayProbe, localAddress, explicitHost, otherAddresses, and a later field
-            body.bool(true).string("").bool(false).u32(0).u16(0xabcd);
+            body.bool(true).string("").bool(false).u32(0).u32(0).u16(0xabcd);
         }
 
         assertThat(NameCalls.LIST.decodeAnswer(new Frame(129, 1, body.toBuffer())))

@@ -43,6 +43,13 @@ public final class PeerAddresses {
         return known.addresses().contains(address);
     }
 
+    /// Like [#of], with the addresses that the host has in networks which its peer does not use.
+    public static Stream<InetAddress> inAllNetworks(PeerDescription peer) {
+        Stream<String> others =
+                Stream.concat(peer.addresses().stream(), peer.otherAddresses().stream());
+        return Stream.concat(of(peer).stream(), others.flatMap(it -> Addresses.parse(it).stream()));
+    }
+
     /// The addresses of one peer's host.
     public static Set<InetAddress> of(PeerDescription peer) {
         return Stream.of(

@@ -5,13 +5,16 @@ import io.epmesh.api.config.MeshHost;
 import io.epmesh.api.config.RelayMode;
 import io.epmesh.api.config.StaticPort;
 import io.epmesh.base.network.Addresses;
+import io.epmesh.core.local.PeerAddresses;
 import io.epmesh.core.lookup.Resolution.Direct;
 import io.epmesh.core.lookup.Resolution.SameHost;
 import io.epmesh.core.lookup.Resolution.ViaRelay;
 import io.epmesh.epmd.protocol.Extra;
 import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameLookup;
 import io.epmesh.names.table.NameTable;
@@ -24,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Decides where a client must connect to reach a node. A result depends only on the request, the
 /// name table, [ThisHost], [ResolvedHosts] and the configuration. The resolver changes nothing, so
@@ -76,6 +80,25 @@ public final class Resolver {
             case Lookup.Connect connect -> connect(connect.node(), table);
             case Lookup.Forward forward -> forward(forward.node(), table);
         };
+    }
+
+    /// Adds [NodeEntry#hostAddresses] to a registration if its name has several entries, or if its
+    /// host part is not among the names of its peer's host. Loopback names and the mesh host do not
+    /// say where a node runs, so resolving them would decide nothing.
+    public NodeEntry withDoubt(NodeEntry entry, NameTable table) {
+        String name = entry.node().host();
+        Optional<PeerDescription> owner =
+                entry.peer()
+                        .filter(_ -> !entry.node().hasLoopbackHost() && !meshHosts.contains(name))
+                        .flatMap(it -> table.description(PeerId.parse(it)))
+                        .filter(it -> entry.conflicting() || !it.hosts().contains(name));
+        if (owner.isEmpty()) {
+            return entry;
+        }
+        Stream<String> ofNode = table.registration(entry).flatMap(PublishedNode::address).stream();
+        Stream<String> ofHost =
+                PeerAddresses.inAllNetworks(owner.get()).map(InetAddress::getHostAddress);
+        return entry.inDoubt(Stream.concat(ofNode, ofHost).distinct().sorted().toList());
     }
 
     /// Whether EPMD lookups between two addresses may get another port than the node's own. If not,

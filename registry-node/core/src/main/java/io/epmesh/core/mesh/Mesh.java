@@ -63,6 +63,9 @@ public interface Mesh {
     /// {@return what a host name of the mesh resolves to on this host}
     ResolvedHost resolvedHost(String host);
 
+    /// See [io.epmesh.core.lookup.Resolver#withDoubt].
+    NodeEntry withDoubt(NodeEntry entry);
+
     /// {@return whether a running peer has a [io.epmesh.names.NameReservation] for the node}
     boolean isReserved(FullName node);
 

@@ -185,6 +185,11 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
+    public NodeEntry withDoubt(NodeEntry entry) {
+        return resolver.withDoubt(entry, table());
+    }
+
+    @Override
     public ResolvedHost resolvedHost(String host) {
         return resolver.resolvedHosts().of(host);
     }

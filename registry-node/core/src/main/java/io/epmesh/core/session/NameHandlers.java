@@ -10,8 +10,10 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.events.Event;
 import io.epmesh.names.watch.NameUpdate;
 import io.epmesh.names.watch.NameWatch;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Answers the [NameCalls].
 record NameHandlers(Mesh mesh) {
@@ -22,6 +24,7 @@ record NameHandlers(Mesh mesh) {
         handlers.add(NameCalls.LIST, this::list);
         handlers.now(NameCalls.LOOKUP, (node, session) -> session.lookup(node))
                 .after((node, session) -> session.pendingName(node));
+        handlers.add(NameCalls.ENTRIES, this::entries);
         handlers.now(NameCalls.RESERVATION, (node, _) -> mesh.isReserved(FullName.parse(node)));
         handlers.now(NameCalls.RESOLVED_HOST, (host, _) -> mesh.resolvedHost(host));
         handlers.add(NameCalls.WATCH, this::watch);
@@ -31,10 +34,24 @@ record NameHandlers(Mesh mesh) {
 
     private void list(NameCalls.Query query, SessionReply<Part<NodeEntry>> reply) {
         Optional<Glob> pattern = query.glob().map(Glob::parse);
+        send(
+                mesh.names(query.scope()),
+                entry -> pattern.isEmpty() || pattern.get().matches(entry.node()),
+                reply);
+    }
+
+    private void entries(String node, SessionReply<Part<NodeEntry>> reply) {
+        send(mesh.history().table().entries(FullName.parse(node)).iterator(), _ -> true, reply);
+    }
+
+    private static void send(
+            Iterator<NodeEntry> entries,
+            Predicate<NodeEntry> wanted,
+            SessionReply<Part<NodeEntry>> reply) {
         reply.parts(
                 new ListParts<NodeEntry, Part<NodeEntry>>(
-                        mesh.names(query.scope()),
-                        entry -> pattern.isEmpty() || pattern.get().matches(entry.node()),
+                        entries,
+                        wanted,
                         PER_PART,
                         (more, nodes) -> new Part<>(more, reachable(nodes, reply.session()))));
     }

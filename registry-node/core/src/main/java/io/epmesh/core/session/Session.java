@@ -110,7 +110,8 @@ public final class Session {
     /// Gives an entry an address that the client can use; see
     /// [io.epmesh.names.table.NameTable#forRemoteClient]. A client that has reached this peer
     /// through a port published on its loopback reaches the nodes there too.
-    NodeEntry reachable(NodeEntry entry) {
+    NodeEntry reachable(NodeEntry listed) {
+        NodeEntry entry = mesh.withDoubt(listed);
         return origin != Origin.THIS_HOST
                         && hello.isOverNetwork()
                         && channel.localAddress() instanceof InetSocketAddress asked

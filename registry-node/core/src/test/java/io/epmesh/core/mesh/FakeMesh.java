@@ -100,6 +100,11 @@ public class FakeMesh implements Mesh {
     public FakeMesh() {}
 
     @Override
+    public NodeEntry withDoubt(NodeEntry entry) {
+        return entry;
+    }
+
+    @Override
     public ResolvedHost resolvedHost(String host) {
         return ResolvedHost.UNKNOWN;
     }

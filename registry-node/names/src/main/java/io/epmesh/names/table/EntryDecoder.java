@@ -58,8 +58,7 @@ record EntryDecoder(
                             ? after.plus(peer, description.get())
                             : after.minus(peer);
         }
-        return new EntryDecoder(
-                self, newer, after, hosts.next(newer, after, changed), absentNow);
+        return new EntryDecoder(self, newer, after, hosts.next(newer, after, changed), absentNow);
     }
 
     /// Decodes the registration that `ref` points to. Returns empty if the value is missing, its
@@ -159,6 +158,7 @@ record EntryDecoder(
                 true,
                 Optional.empty(),
                 node.host().filter(it -> !it.equals(node.node().host())).isPresent(),
+                List.of(),
                 List.of());
     }
 }

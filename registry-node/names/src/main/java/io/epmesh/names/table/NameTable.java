@@ -97,8 +97,8 @@ public final class NameTable {
     /// The table of the next snapshot.
     ///
     /// @param changes how it differs from this table's
-    /// @param absent the hosts that this peer remembers, and the snapshot lacks; they keep
-    ///   their names
+    /// @param absent the hosts that this peer remembers, and the snapshot lacks; they keep their
+    ///   names
     public NameTable next(Snapshot newer, Changes changes, Set<PeerHosts.Host> absent) {
         return new TableUpdate(this, newer, changes, absent).run();
     }

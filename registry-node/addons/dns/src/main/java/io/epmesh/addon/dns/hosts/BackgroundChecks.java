@@ -33,11 +33,13 @@ final class BackgroundChecks {
     ///
     /// @param hasFailed whether the check got no answer. All failed checks are repeated as soon as
     ///   one of them gets an answer
+    /// @param isSilent whether the check failed because nothing answered, and not by a refusal
     /// @param addresses the addresses that a name lookup found
-    record Result(boolean isYes, boolean hasFailed, List<InetAddress> addresses) {
-        static final Result YES = new Result(true, false, List.of());
-        static final Result NO = new Result(false, false, List.of());
-        static final Result FAILED = new Result(false, true, List.of());
+    record Result(boolean isYes, boolean hasFailed, boolean isSilent, List<InetAddress> addresses) {
+        static final Result YES = new Result(true, false, false, List.of());
+        static final Result NO = new Result(false, false, false, List.of());
+        static final Result FAILED = new Result(false, true, false, List.of());
+        static final Result SILENT = new Result(false, true, true, List.of());
 
         static Result of(boolean answer) {
             return answer ? YES : NO;
@@ -47,11 +49,10 @@ final class BackgroundChecks {
         /// look like a change.
         static Result of(List<InetAddress> found) {
             Comparator<InetAddress> order = Comparator.comparing(InetAddress::getHostAddress);
-            return new Result(!found.isEmpty(), false, found.stream().sorted(order).toList());
+            return new Result(
+                    !found.isEmpty(), false, false, found.stream().sorted(order).toList());
         }
     }
-
-    private static final Optional<Result> FAILED = Optional.of(Result.FAILED);
 
     private static final class State {
         Optional<Result> result = Optional.empty();
@@ -161,7 +162,9 @@ final class BackgroundChecks {
         if (state.isOutdated) { // a repeat was requested while the check ran
             outdated.add(check);
         }
-        if (before.equals(FAILED) && !result.hasFailed() && outdated.isEmpty()) {
+        if (before.filter(Result::hasFailed).isPresent()
+                && !result.hasFailed()
+                && outdated.isEmpty()) {
             idle(Result::hasFailed).forEach(this::repeat); // an outage has ended
         }
         if (state.isOutdated || !state.result.equals(before)) {

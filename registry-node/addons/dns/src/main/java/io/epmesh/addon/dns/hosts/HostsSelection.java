@@ -78,7 +78,7 @@ public final class HostsSelection {
     /// @param forwardFile for nodes that have `epmesh env --forward`
     /// @param plainFile the same without aliases, for all other nodes
     /// @param resolved the hosts that the system resolves, with the addresses of its last answer
-    /// @param checked the names that the system has been asked for, whatever it answered
+    /// @param answered the names for which the system has given an answer, even a negative one
     /// @param pending the names whose checks have not finished
     /// @param arePeersPending whether a pending name belongs to a peer or a registered node
     /// @param omitted how many hosts were left out because of the file's size limits
@@ -86,36 +86,22 @@ public final class HostsSelection {
             HostsFile forwardFile,
             HostsFile plainFile,
             HostsFile resolved,
-            Set<String> checked,
-            ResolvedHost.Resolver resolver,
+            Set<String> answered,
             Set<String> pending,
             boolean arePeersPending,
             int omitted) {
         /// The initial result after a restart, made from the saved files.
         public static Result restored(HostsFile file, HostsFile resolved) {
             return new Result(
-                    file,
-                    file.filter(it -> !it.hasAlias()),
-                    resolved,
-                    Set.of(),
-                    ResolvedHost.Resolver.UNTRIED,
-                    Set.of(),
-                    true,
-                    0);
+                    file, file.filter(it -> !it.hasAlias()), resolved, Set.of(), Set.of(), true, 0);
         }
 
-        /// What a node on this host gets for a host name.
+        /// The system's last answer for a host name.
         public ResolvedHost lookup(String host) {
             String key = DomainNames.lower(host);
-            Optional<List<InetAddress>> addresses =
-                    Stream.of(resolved.addresses(key), plainFile.addresses(key))
-                            .filter(it -> !it.isEmpty())
-                            .findFirst()
-                            .or(() ->
-                                    checked.contains(key)
-                                            ? Optional.of(List.of())
-                                            : Optional.empty());
-            return new ResolvedHost(addresses, resolver);
+            return new ResolvedHost(
+                    Optional.of(resolved.addresses(key))
+                            .filter(it -> !it.isEmpty() || answered.contains(key)));
         }
     }
 
@@ -137,7 +123,6 @@ public final class HostsSelection {
     private final Set<String> pending = new HashSet<>();
     private int freeSlots = MAX_HOSTS;
     private int omitted;
-    private ResolvedHost.Resolver resolver = ResolvedHost.Resolver.UNTRIED;
 
     /// @param last the previous selection
     /// @param checks gives the result of a check, if it has one
@@ -148,8 +133,8 @@ public final class HostsSelection {
             MappedHosts mapped) {
         this.mesh = mesh;
         this.before = last.forwardFile();
-        this.checks = check -> observe(check, checks.apply(check));
-        this.system = new SystemAnswers(mesh.conf(), last.resolved(), this.checks);
+        this.checks = checks;
+        this.system = new SystemAnswers(mesh.conf(), last, checks, this::networksOf);
         this.mapped = mapped;
     }
 
@@ -174,8 +159,7 @@ public final class HostsSelection {
                 file,
                 withoutAliases(file),
                 resolved,
-                system.checked(),
-                resolver,
+                system.answered(),
                 pending,
                 arePeersPending,
                 omitted);
@@ -213,20 +197,6 @@ public final class HostsSelection {
                 .flatMap(it -> Addresses.parseRemote(it).stream())
                 .filter(it -> !it.isLoopbackAddress() && !peerAddresses.contains(it))
                 .findFirst();
-    }
-
-    /// Records whether the system's resolver answers. One failed check counts for all.
-    private Optional<BackgroundChecks.Result> observe(
-            ResolverCheck check, Optional<BackgroundChecks.Result> result) {
-        if (result.isPresent()
-                && !(check instanceof ResolverCheck.HasEpmd)
-                && resolver != ResolvedHost.Resolver.FAILS) {
-            resolver =
-                    result.get().hasFailed()
-                            ? ResolvedHost.Resolver.FAILS
-                            : ResolvedHost.Resolver.ANSWERS;
-        }
-        return result;
     }
 
     private void index() {
@@ -290,6 +260,19 @@ public final class HostsSelection {
         return nodesByName.getOrDefault(key, HostNodes.NONE).mayClaim(owner, peers)
                 && !(peers.isEmpty() && mesh.absentNames().contains(key))
                 && !DomainNames.isInMeshZone(key);
+    }
+
+    /// The addresses among which a name chooses, if its host is in several networks.
+    private List<InetAddress> networksOf(String key) {
+        Stream<PeerId> owners =
+                nodesByName.getOrDefault(key, HostNodes.NONE).registered().stream()
+                        .map(it -> it.owner())
+                        .filter(it -> mayClaim(it, key));
+        return Stream.concat(peersByName.getOrDefault(key, List.of()).stream(), owners)
+                .flatMap(it -> mesh.table().description(it).stream())
+                .filter(it -> !it.otherAddresses().isEmpty())
+                .flatMap(PeerAddresses::inAllNetworks)
+                .toList();
     }
 
     private boolean leadsTo(String name, InetAddress address) {
@@ -382,12 +365,17 @@ public final class HostsSelection {
 
     /// Adds lines for a host that the system resolves, without contradicting the system. An address
     /// from the mesh is listed in two cases: the system has no address of that family, or DNS is
-    /// down and the system returned the same address earlier.
+    /// down or has lost the name, and the system returned the same address earlier.
     private void addBesides(List<InetAddress> known, String name, HostLocation location) {
         String key = DomainNames.lower(name);
         List<InetAddress> ofMesh =
                 switch (location) {
-                    case HostLocation.Direct(List<InetAddress> all) -> all;
+                    case HostLocation.Direct(List<InetAddress> all) ->
+                            Stream.concat(
+                                            all.stream(),
+                                            networksOf(key).stream().filter(known::contains))
+                                    .distinct()
+                                    .toList();
                     case HostLocation.Relayed _ -> List.of();
                     case HostLocation.Mapped(List<NodeEntry> nodes) ->
                             Addresses.parseRemote(nodes.getFirst().address()).stream().toList();
@@ -395,7 +383,7 @@ public final class HostsSelection {
         if (system.isPending(key)) {
             pending.add(key);
         }
-        boolean isOutage = system.hasFailed(key) || (pending.contains(key) && wasListed(key));
+        boolean isOutage = system.hasNoAddress(key) || (pending.contains(key) && wasListed(key));
         List<InetAddress> addresses =
                 ofMesh.stream()
                         .filter(it ->

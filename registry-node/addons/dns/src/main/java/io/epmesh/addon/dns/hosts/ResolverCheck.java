@@ -6,6 +6,7 @@ import io.epmesh.base.system.AddressLookup;
 import io.epmesh.core.lookup.DomainNames;
 import io.epmesh.core.lookup.HostLocation;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Optional;
 
 /// The inputs of the hosts file other than the mesh. These checks use the system's resolver as a
@@ -13,9 +14,16 @@ import java.util.Optional;
 sealed interface ResolverCheck extends BackgroundChecks.Check {
     /// The addresses that the system has for a name.
     record Resolves(String name) implements ResolverCheck {
+        /// The C library reports a refused query and a silent name server alike. But it waits at
+        /// least this long for an answer.
+        private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(1);
+
         @Override
         public Result run() {
-            return AddressLookup.of(name).map(Result::of).orElse(Result.FAILED);
+            long start = System.nanoTime();
+            Optional<Result> answer = AddressLookup.of(name).map(Result::of);
+            boolean isLate = System.nanoTime() - start >= SHORTEST_TIMEOUT.toNanos();
+            return answer.orElse(isLate ? Result.SILENT : Result.FAILED);
         }
     }
 

@@ -18,38 +18,60 @@ import java.util.function.Predicate;
 final class SystemAnswers {
     private final ResolvConf conf;
     private final HostsFile before;
+    private final Set<String> answeredBefore;
     private final Function<ResolverCheck, Optional<Result>> checks;
+    private final Function<String, List<InetAddress>> networks;
     private final SequencedMap<String, Host> resolved = new LinkedHashMap<>();
-    private final Set<String> checked = new HashSet<>();
+    private final Set<String> answered = new HashSet<>();
 
-    /// @param before the [#resolved] hosts of the last selection
+    /// @param last the previous selection
     /// @param checks gives the result of a check, if it has one
+    /// @param networks gives the addresses of the host with a name, if it is in several networks
     SystemAnswers(
-            ResolvConf conf, HostsFile before, Function<ResolverCheck, Optional<Result>> checks) {
+            ResolvConf conf,
+            HostsSelection.Result last,
+            Function<ResolverCheck, Optional<Result>> checks,
+            Function<String, List<InetAddress>> networks) {
         this.conf = conf;
-        this.before = before;
+        this.before = last.resolved();
+        this.answeredBefore = last.answered();
         this.checks = checks;
+        this.networks = networks;
     }
 
     /// The system's addresses for a name; usually none. Starts the check if the name is new.
+    ///
+    /// A name keeps the network that it has chosen until it chooses another one. Otherwise calls
+    /// would leave a VPN that has ended together with its name server.
     List<InetAddress> addresses(String name) {
-        List<InetAddress> addresses =
-                check(name)
-                        .filter(it -> !it.hasFailed())
-                        .map(Result::addresses)
-                        .orElseGet(() -> before.addresses(name));
-        if (!addresses.isEmpty()) {
-            resolved.put(name, new Host(name, addresses));
+        List<InetAddress> earlier = before.addresses(name);
+        List<InetAddress> now =
+                check(name).filter(it -> !it.hasFailed()).map(Result::addresses).orElse(earlier);
+        List<InetAddress> kept = now.equals(earlier) ? now : keptOrNew(name, earlier, now);
+        if (!kept.isEmpty()) {
+            resolved.put(name, new Host(name, kept));
         }
-        if (!isPending(name)) {
-            checked.add(name);
+        if (answeredBefore.contains(name) || check(name).filter(it -> !it.isSilent()).isPresent()) {
+            answered.add(name);
         }
-        return addresses;
+        return now.isEmpty() ? kept : now;
     }
 
-    /// The names given to [#addresses] whose check has ended, with or without an answer.
-    Set<String> checked() {
-        return checked;
+    private List<InetAddress> keptOrNew(
+            String name, List<InetAddress> earlier, List<InetAddress> now) {
+        List<InetAddress> ofHost = networks.apply(name);
+        List<InetAddress> chosen = earlier.stream().filter(ofHost::contains).toList();
+        return chosen.isEmpty() || now.stream().anyMatch(ofHost::contains) ? now : chosen;
+    }
+
+    /// The names given to [#addresses] for which the resolver has ever answered.
+    Set<String> answered() {
+        return answered;
+    }
+
+    /// Whether the last check of a name has failed, or has found no address.
+    boolean hasNoAddress(String name) {
+        return check(name).filter(it -> it.addresses().isEmpty()).isPresent();
     }
 
     boolean isPending(String name) {

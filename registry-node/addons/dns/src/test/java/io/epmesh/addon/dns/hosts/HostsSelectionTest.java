@@ -8,7 +8,7 @@ import io.epmesh.base.system.ResolvConf;
 import io.epmesh.core.lookup.HostNodes;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
-import io.epmesh.names.ResolvedHost;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.names.table.NameTable;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -266,12 +266,11 @@ class HostsSelectionTest {
     }
 
     @Test
-    void lookup_hasTheSystemsAddresses_orTheFiles_andNoneWhileTheSystemIsAsked() {
+    void lookup_hasTheSystemsLastAnswer_andNoneWhileTheSystemIsAsked() {
         hasAnswered = false;
         assertThat(select().lookup("h2").addresses()).isEmpty();
         hasAnswered = true;
-        assertThat(select().lookup("h2").addresses())
-                .hasValue(List.of(InetAddress.ofLiteral("10.0.0.2")));
+        assertThat(select().lookup("h2").addresses()).hasValue(List.of());
         resolve("h2", "10.1.0.2");
         assertThat(select().lookup("H2").addresses())
                 .hasValue(List.of(InetAddress.ofLiteral("10.1.0.2")));
@@ -281,13 +280,37 @@ class HostsSelectionTest {
     }
 
     @Test
-    void lookup_saysWhetherTheResolverAnswers() {
-        hasAnswered = false;
-        assertThat(select().lookup("new").resolver()).isEqualTo(ResolvedHost.Resolver.UNTRIED);
-        hasAnswered = true;
-        assertThat(select().lookup("new").resolver()).isEqualTo(ResolvedHost.Resolver.ANSWERS);
+    void lookup_countsARefusalAsAnAnswer_butNotSilence() {
+        system.put("h2", Result.SILENT);
+        assertThat(select().lookup("h2").addresses()).isEmpty();
         system.put("h2", Result.FAILED);
-        assertThat(select().lookup("new").resolver()).isEqualTo(ResolvedHost.Resolver.FAILS);
+        assertThat(select().lookup("h2").addresses()).hasValue(List.of());
+    }
+
+    @Test
+    void name_keepsItsNetwork_untilItChoosesAnother_orTheHostLosesIt() {
+        List<InetAddress> vpn = List.of(InetAddress.ofLiteral("10.1.0.2"));
+        PeerDescription inLan = mesh.table(1).description(MeshState.id(2)).orElseThrow();
+        PeerDescription inBoth = inLan.toBuilder().otherAddresses(List.of("10.1.0.2")).build();
+        mesh.describe(2, inBoth);
+        resolve("h2", "10.1.0.2");
+        var _ = select();
+
+        resolve("h2", "192.0.2.1");
+        assertThat(select().lookup("h2").addresses()).hasValue(vpn);
+        system.put("h2", Result.NO);
+        assertThat(select().lookup("h2").addresses()).hasValue(vpn);
+        assertThat(lines()).contains("10.1.0.2 h2").doesNotContain("10.0.0.2 h2");
+
+        resolve("h2", "10.0.0.2");
+        assertThat(select().lookup("h2").addresses())
+                .hasValue(List.of(InetAddress.ofLiteral("10.0.0.2")));
+
+        resolve("h2", "10.1.0.2");
+        var _ = select();
+        system.put("h2", Result.NO);
+        mesh.describe(2, "10.0.0.2", "h2");
+        assertThat(select().lookup("h2").addresses()).hasValue(List.of());
     }
 
     private void resolve(String name, String address) {

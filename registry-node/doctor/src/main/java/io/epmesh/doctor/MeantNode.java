@@ -1,0 +1,76 @@
+package io.epmesh.doctor;
+
+import io.epmesh.doctor.inspection.EpmdResolution;
+import io.epmesh.doctor.inspection.Inspector;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Finds the entry that a node with the Erlang client would call from this host. If the mesh cannot
+/// tell which node a name means, this host's resolver decides, as in the client's `epmesh_doubt`.
+///
+/// @param known has the entry that lookups return
+record MeantNode(MeshKnowledge known, EpmdResolution ordinary, int epmdPort, Inspector inspector) {
+    /// Empty if the name means no entry, but whatever the epmd at its address has.
+    Optional<NodeEntry> entry() {
+        Optional<NodeEntry> listed = known.entry();
+        Optional<InetAddress> resolved =
+                listed.filter(it -> !it.hostAddresses().isEmpty()).stream()
+                        .flatMap(_ -> ordinary.hosts().stream())
+                        .min(Comparator.comparing(RouteProber::isIpv6));
+        if (resolved.isEmpty() || isAt(resolved.get(), listed.orElseThrow())) {
+            return listed;
+        }
+        InetAddress address = resolved.get();
+        if (address.isLoopbackAddress()) {
+            return Optional.empty();
+        }
+        return all().filter(it -> isAt(address, it))
+                .findFirst()
+                .or(() -> listed.filter(it -> !hasAnotherNode(address, it)));
+    }
+
+    /// All entries of the name, including those that lose.
+    Stream<NodeEntry> all() {
+        List<NodeEntry> nodes =
+                known.peer().isPresent() ? inspector.nodes(epmdPort, Scope.MESH) : List.of();
+        return nodes.stream().filter(it -> it.node().equals(known.node()));
+    }
+
+    private boolean isAt(InetAddress address, NodeEntry entry) {
+        if (address.isLoopbackAddress() || inspector.isOwn(address)) {
+            boolean isAtOwnPeer = known.with(Optional.of(entry)).owner().anyMatch(it -> it.self());
+            return (isAtOwnPeer && !inspector.hasRemotePeer())
+                    || inspector.resolve(entry.address()).stream().anyMatch(inspector::isOwn);
+        }
+        String literal = address.getHostAddress();
+        return entry.hostAddresses().isEmpty()
+                ? entry.address().equals(literal)
+                : entry.hostAddresses().contains(literal);
+    }
+
+    /// Whether the epmd at an address has a node of that name which is not the listed one.
+    private boolean hasAnotherNode(InetAddress address, NodeEntry listed) {
+        Optional<InetSocketAddress> there = ordinary.byEpmd(address);
+        if (there.isEmpty()) {
+            return false;
+        }
+        boolean isListedEndpoint =
+                there.get().getPort() == listed.port()
+                        && listed.address().equals(address.getHostAddress());
+        return !isListedEndpoint && (listed.conflicting() || !confirms(address, listed));
+    }
+
+    /// Whether a peer at an address finds the full name with the listed port.
+    private boolean confirms(InetAddress address, NodeEntry listed) {
+        var epmd = new InetSocketAddress(address, epmdPort);
+        return inspector.port(epmd, listed.node().toString()) instanceof EpmdResult.Found(_, var it)
+                && it.port() == listed.port();
+    }
+}
