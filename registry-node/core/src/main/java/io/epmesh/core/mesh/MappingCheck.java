@@ -24,6 +24,8 @@ public record MappingCheck(DistributionHandshake handshake) {
     /// @param source the address from which it has connected to this peer
     public record Client(FullName node, long creation, InetAddress source) {}
 
+    /// The outcome of a check.
+    ///
     /// @param proved the mapping's endpoint, if the node there has shown the client's creation
     public record Result(boolean leadsToClient, Optional<InetSocketAddress> proved) {
         public static Result unproved(boolean leadsToClient) {
