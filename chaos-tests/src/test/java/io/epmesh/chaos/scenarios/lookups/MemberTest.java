@@ -470,11 +470,10 @@ final class MemberTest {
 
     /// Starts the peer of h1, with which the nodes of h2 and h3 register.
     private Peer startRelayForAll() throws IOException {
-        String settings = "gossip-address = %s\nrelay = module\nregister-allow = %s,%s";
-        Peer peer =
-                Peer.start(
-                        h1,
-                        settings.formatted(h1.address(), hosts.host(2).address(), h3.address()));
+        String settings =
+                "gossip-address = %s\nrelay = module\nregister-allow = %s,%s"
+                        .formatted(h1.address(), hosts.host(2).address(), h3.address());
+        Peer peer = Peer.start(h1, settings);
         peer.awaitHttp();
         return peer;
     }
