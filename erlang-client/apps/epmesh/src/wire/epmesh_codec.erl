@@ -402,7 +402,8 @@ answer(17, Body) ->
     {LeadsHere, _} = bool(Body),
     {leads_here, LeadsHere};
 answer(21, Body) ->
-    {Addresses, _} = optional_field(Body, fun addresses/1),
+    {Addresses, B1} = optional_field(Body, fun addresses/1),
+    {_Unused, _} = epmesh_fields:u8(B1),
     {resolved_host, Addresses};
 answer(32, Body) ->
     {Kind, B1} = choice(Body, [changes, snapshot]),

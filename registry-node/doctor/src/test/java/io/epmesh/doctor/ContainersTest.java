@@ -75,7 +75,11 @@ final class ContainersTest {
         List<CheckResult> ofHost = results("conflict");
         CheckResults ofNode = new CheckResults();
         new MeshLookup(winner.node(), 4369, inspector, ofNode)
-                .report(MeshKnowledge.ask(winner.node(), 4369, inspector), Optional.empty(), false);
+                .report(
+                        MeshKnowledge.ask(winner.node(), 4369, inspector),
+                        List.of(),
+                        Optional.empty(),
+                        false);
 
         assertThat(ofHost)
                 .singleElement()

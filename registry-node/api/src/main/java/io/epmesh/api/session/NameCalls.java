@@ -109,14 +109,13 @@ public final class NameCalls {
     }
 
     private static ResolvedHost readResolved(FieldReader in) {
-        return new ResolvedHost(
+        Optional<List<String>> literals =
                 in.optional(
-                                "addresses",
-                                fields -> fields.list("addresses", f -> f.string("address")))
-                        .map(all ->
-                                all.stream()
-                                        .flatMap(it -> Addresses.parseRemote(it).stream())
-                                        .toList()));
+                        "addresses", fields -> fields.list("addresses", f -> f.string("address")));
+        int _ = in.u8("unused");
+        return new ResolvedHost(
+                literals.map(all ->
+                        all.stream().flatMap(it -> Addresses.parseRemote(it).stream()).toList()));
     }
 
     private static void write(FieldWriter out, NameUpdate update) {

@@ -299,7 +299,7 @@ class MeshCodecTest extends CallTableTest {
                 body.u8(node.get(at));
             }
             // mayProbe, localAddress, explicitHost, otherAddresses, and a later field
-            body.bool(true).string("").bool(false).u32(0).u32(0).u16(0xabcd);
+            body.bool(true).string("").bool(false).u32(0).u16(0xabcd);
         }
 
         assertThat(NameCalls.LIST.decodeAnswer(new Frame(129, 1, body.toBuffer())))
