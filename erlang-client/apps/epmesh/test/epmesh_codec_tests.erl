@@ -117,7 +117,8 @@ welcome_isRead_test() ->
             mesh => <<"epmesh">>,
             software => <<"0.1.0">>,
             ask_for_routes => false,
-            through_peer => false
+            through_peer => false,
+            standalone => false
         }},
         decoded("welcome")
     ).

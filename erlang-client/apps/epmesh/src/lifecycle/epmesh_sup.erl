@@ -13,12 +13,9 @@ start_link() ->
     supervisor:start_link({local, ?MODULE}, ?MODULE, []).
 
 init([]) ->
-    case epmesh_situation:detect_remote_peer() of
-        true -> ok = epmesh_peer_choice:use_own(epmesh_own_peer:at_epmd_port());
-        false -> ok
-    end,
     HasRemotePeer = epmesh_situation:detect_remote_peer(),
     ok = epmesh_shared_state:set_has_remote_peer(HasRemotePeer),
+    ok = epmesh_peer_choice:use_own([It || HasRemotePeer, It <- epmesh_own_peer:at_epmd_port()]),
     Servers =
         [epmesh_streams, epmesh_session, epmesh_registration, epmesh_name_status] ++
             [epmesh_local_registration || HasRemotePeer],

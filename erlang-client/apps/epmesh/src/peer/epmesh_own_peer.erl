@@ -1,5 +1,6 @@
 %% Finds the peer (the epmesh daemon) that runs on this host, which has priority over the other
-%% hosts in EPMESH_PEER.
+%% hosts in EPMESH_PEER. A peer that is not set up for a mesh has none: the package may have been
+%% installed only for its client.
 -module(epmesh_own_peer).
 
 -export([at_epmd_port/0, running_on_this_host/1, probe/1]).
@@ -15,7 +16,8 @@ at_epmd_port() ->
 %% does, and only until that peer's name is found.
 -spec running_on_this_host([epmesh_connector:peer()]) -> [epmesh_connector:peer()].
 running_on_this_host(Peers) ->
-    Ports = [Port || Port <- lists:usort([At || {_, At} <- Peers]), probe(Port) =:= peer],
+    Runs = fun(Port) -> lists:member(probe(Port), [peer, standalone]) end,
+    Ports = lists:filter(Runs, lists:usort([Port || {_, Port} <- Peers])),
     OwnAt = fun(Port) ->
         epmesh_connector:first_resolving_to_this_host([It || {_, At} = It <- Peers, At =:= Port])
     end,
@@ -25,7 +27,7 @@ running_on_this_host(Peers) ->
 %% What listens at this port of loopback. `unknown` includes a port that systemd holds for a
 %% starting peer. Erlang's epmd would log a hello as garbage, so a registration comes first: an epmd
 %% silently accepts a name with an @, and a peer refuses it.
--spec probe(inet:port_number()) -> peer | other | unknown.
+-spec probe(inet:port_number()) -> peer | standalone | other | unknown.
 probe(Port) ->
     Name = iolist_to_binary([
         "epmesh-", integer_to_list(erlang:unique_integer([positive])), $@, os:getpid()
@@ -37,9 +39,15 @@ probe(Port) ->
         {error, _} -> unknown
     end.
 
-by_welcome({ok, _}) -> peer;
-by_welcome({error, closed}) -> other;
-by_welcome({error, _}) -> unknown.
+by_welcome({ok, Bytes}) ->
+    case [epmesh_codec:decode(Frame) || {ok, Frame, _} <- [epmesh_codec:split(Bytes)]] of
+        [{welcome, #{standalone := true}}] -> standalone;
+        _ -> peer
+    end;
+by_welcome({error, closed}) ->
+    other;
+by_welcome({error, _}) ->
+    unknown.
 
 ask(Port, Request) ->
     case gen_tcp:connect({127, 0, 0, 1}, Port, [inet, binary, {active, false}], ms(local_answer)) of

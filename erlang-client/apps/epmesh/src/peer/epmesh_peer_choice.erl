@@ -32,10 +32,20 @@ next(Cause, {_, Untried}) ->
     ok = epmesh_shared_state:skip_peer(),
     {ok, {peer(first()), Untried - 1}}.
 
-%% A peer that has closed the link is tried first again, because it still knows this node.
+%% A peer that has closed the link is tried first again, because it still knows this node. But if
+%% this host's peer has left the mesh, the listed peers apply again.
 -spec lost(Cause :: term()) -> ok.
-lost(hangs) -> epmesh_shared_state:skip_peer();
-lost(_Closed) -> ok.
+lost(hangs) ->
+    epmesh_shared_state:skip_peer();
+lost(_Closed) ->
+    IsUnlisted = epmesh_shared_state:peers_on_host() =:= [epmesh_connector:default()],
+    case IsUnlisted andalso epmesh_shared_state:stop_reason() =:= left of
+        true ->
+            ok = epmesh_shared_state:set_peers_on_host([]),
+            gen_server:cast(epmesh_local_registration, own_peer_left);
+        false ->
+            ok
+    end.
 
 -spec peer(choice()) -> epmesh_connector:peer() | any.
 peer({Peer, _Untried}) -> Peer.

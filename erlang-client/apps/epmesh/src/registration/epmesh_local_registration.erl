@@ -16,7 +16,7 @@
     retry :: reference() | undefined,
     %% Whether the last registration was with Erlang's own epmd, and not with one inside a node.
     had_erlangs_epmd = false :: boolean(),
-    %% When this node's epmd gave its port to a starting peer.
+    %% When this node's epmd gave its port to a starting peer, or the host's peer left the mesh.
     released_at :: integer() | undefined,
     closed_at :: integer() | undefined
 }).
@@ -41,7 +41,10 @@ handle_call(register, _From, State) ->
     {reply, ok, begin_registration(State)}.
 
 handle_cast(register, State) ->
-    {noreply, begin_registration(State)}.
+    {noreply, begin_registration(State)};
+%% Erlang's epmd may be about to replace the peer.
+handle_cast(own_peer_left, State) ->
+    {noreply, retry_after(ms(local_again), State#state{released_at = now_ms()})}.
 
 handle_info({tcp_closed, Socket}, #state{socket = Socket} = State) ->
     {noreply, retry_after(ms(local_again), State#state{closed_at = now_ms()})};
@@ -100,7 +103,9 @@ attempt(#{node := Node} = Listener, MayServe, State) ->
             retry_after(ms(register_again), State)
     end.
 
-register_at(other, Socket, #{node := Node, port := Port} = Listener, State) ->
+register_at(Holder, Socket, #{node := Node, port := Port} = Listener, State) when
+    Holder =:= other; Holder =:= standalone
+->
     Own = #{node => Node, port => Port, highest => 6, lowest => 5},
     _ = gen_tcp:send(Socket, epmesh_alive:request(Own, epmesh_container:extra(Node))),
     case is_granted(Socket, <<>>) andalso inet:setopts(Socket, [{active, true}]) =:= ok of

@@ -30,6 +30,7 @@
 %% Feature bits in the peer's first frame, the welcome.
 -define(ASK_FOR_ROUTES, 1).
 -define(CONNECT_THROUGH_PEER, 2).
+-define(STANDALONE, 512).
 
 %% EPMD's NodeType of Erlang nodes, including hidden ones.
 -define(NORMAL, 77).
@@ -170,7 +171,8 @@
     mesh := binary(),
     software := binary(),
     ask_for_routes := boolean(),
-    through_peer := boolean()
+    through_peer := boolean(),
+    standalone := boolean()
 }.
 
 %% How stale a peer's answer may be. `unreached` lists the peers that the answering peer cannot
@@ -353,7 +355,8 @@ message(?ANSWER, 0, Body) ->
         mesh => Mesh,
         software => Software,
         ask_for_routes => Features band ?ASK_FOR_ROUTES =/= 0,
-        through_peer => Features band ?CONNECT_THROUGH_PEER =/= 0
+        through_peer => Features band ?CONNECT_THROUGH_PEER =/= 0,
+        standalone => Features band ?STANDALONE =/= 0
     }};
 message(250, _Number, Body) ->
     {Ms, _} = u32(Body),

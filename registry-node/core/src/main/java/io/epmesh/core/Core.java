@@ -167,7 +167,9 @@ public final class Core implements ReplicatedMesh.ThisPeer {
 
     private Welcome welcome() {
         String peer = registry.replication().identity().peer().toString();
-        return Welcome.of(peer, configuration.gossip().meshName(), SoftwareVersion.text());
+        boolean isStandalone = registry.configuration().gossip().isStandalone();
+        return Welcome.of(peer, configuration.gossip().meshName(), SoftwareVersion.text())
+                .with(isStandalone ? Welcome.STANDALONE : 0);
     }
 
     private List<Setting> settings() {

@@ -78,6 +78,35 @@ final class OwnPeerTest {
                                                 .isEqualTo("live")));
     }
 
+    /// That is the state after the package was installed only for its client.
+    @Test
+    void peerThatIsNotSetUpForAMesh_leavesAMemberWithTheListedPeer() throws Exception {
+        h1.put("mappings/a@h2", "{\"host\":\"%s\",\"port\":4380}".formatted(h2.address()));
+        Process _ = Workplace.of(h2).shell("exec epmesh start --data-dir unconfigured").start();
+        shell("env EPMESH_PEER=127.0.0.1 epmesh wait");
+        ErlangNode _ = ErlangNode.start(h1, "b", 9001);
+
+        ErlangNode node = node("a", "-kernel inet_dist_listen_min 4380");
+
+        eventually().until(() -> node.eval("element(1, epmesh:lookup(b@h1)).").equals("ok"));
+        assertThat(shell("epmesh names")).contains("b@h1");
+    }
+
+    @Test
+    void unlistedPeer_leaves_nodeUsesTheList() throws Exception {
+        h1.put("mappings/a@h2", "{\"host\":\"%s\",\"port\":4380}".formatted(h2.address()));
+        Peer.start(h2, "join = " + h1.address()).awaitHttp();
+        ErlangNode node = node("a", "-kernel inet_dist_listen_min 4380");
+        eventually().until(() -> node.eval("epmesh:info().").contains("registered => mesh"));
+
+        h2.epmesh("leave").orFail();
+        ErlangNode _ = ErlangNode.start(h1, "b", 9001);
+
+        String atH1 = h1.api("status").path("self").asString();
+        eventually().until(() -> node.eval("epmesh:info().").contains(atH1));
+        eventually().until(() -> node.eval("element(1, epmesh:lookup(b@h1)).").equals("ok"));
+    }
+
     /// Any local user can send the request with which a starting peer asks for the port.
     @Test
     void member_keepsThePortOfItsOwnEpmd() throws Exception {

@@ -137,6 +137,11 @@ public record Configuration(
             return stack.isEmpty() || stack.get().dialsPeers();
         }
 
+        /// {@return whether no setting lets this peer meet another}
+        public boolean isStandalone() {
+            return join.isEmpty() && key.isEmpty() && !insecure && stack.isEmpty();
+        }
+
         Gossip withAddress(InetAddress moved) {
             return new Gossip(
                     meshName, moved, follows, port, advertised, join, key, insecure, stack);

@@ -6,7 +6,7 @@ package io.epmesh.api.session;
 /// @param peer id of the peer, 32 hexadecimal digits
 /// @param mesh name of its mesh
 /// @param software its software version
-/// @param features bits: [#ASK_FOR_ROUTES] and [#CONNECT_THROUGH_PEER]
+/// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER] and [#STANDALONE]
 public record Welcome(int version, String peer, String mesh, String software, long features) {
     /// Nodes on the peer's host must ask for a route before they connect to another node, because
     /// the relay may apply.
@@ -14,6 +14,10 @@ public record Welcome(int version, String peer, String mesh, String software, lo
 
     /// This client is in a container, and makes its connections through its sessions.
     public static final long CONNECT_THROUGH_PEER = 2;
+
+    /// The peer is not set up to be in a mesh with other hosts, as after the package's
+    /// installation. So it does not take the place of the peers in a client's `EPMESH_PEER`.
+    public static final long STANDALONE = 512;
 
     /// {@return the welcome of this protocol version, without features}
     public static Welcome of(String peer, String mesh, String software) {

@@ -2,10 +2,12 @@ package io.epmesh.cli.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.api.session.MeshClientException;
 import io.epmesh.base.system.OwnAddresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
@@ -14,9 +16,9 @@ import java.time.Duration;
 final class ErlangsEpmd {
     private ErlangsEpmd() {}
 
-    /// Whether an epmd answers at a port of this host. If nothing answers, the caller's own attempt
+    /// Whether an epmd answers at a port of this host. If nothing listens, the caller's own attempt
     /// to connect shows why.
-    static boolean holds(int port, Duration timeout) {
+    static boolean holds(int port, Duration timeout) throws MeshClientException {
         int millis = Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(OwnAddresses.loopback(), port), millis);
@@ -24,6 +26,8 @@ final class ErlangsEpmd {
             socket.getOutputStream().write(registration());
             byte[] tagAndResult = socket.getInputStream().readNBytes(2);
             return tagAndResult.length == 2 && tagAndResult[1] == 0;
+        } catch (SocketTimeoutException _) {
+            throw new MeshClientException.Unreachable("nothing answers in time at port " + port);
         } catch (IOException _) {
             return false;
         }

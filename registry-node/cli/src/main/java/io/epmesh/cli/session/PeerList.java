@@ -21,7 +21,8 @@ record PeerList(List<EndpointArgument> own, List<EndpointArgument> all) {
     /// port than that, and only until that peer's name is found.
     ///
     /// @param resolver returns the address of a host name
-    /// @param runsAt whether a peer runs at a port of this host
+    /// @param runsAt whether a peer runs at a port of this host. At the EPMD port, it must be set
+    ///   up for a mesh
     static PeerList ofRunning(
             List<EndpointArgument> all,
             int epmdPort,

@@ -13,6 +13,7 @@ import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.report.Staleness;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.api.session.Welcome;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SystemResolver;
 import io.epmesh.cli.command.Arguments;
@@ -427,19 +428,23 @@ public final class PeerOptions {
     }
 
     private PeerList peers(Sources sources) throws ConfigurationException {
+        int epmdPort = EndpointArgument.epmdPort(sources);
         return PeerList.ofRunning(
                 EndpointArgument.ofPeers(sources, terminal.environment()),
-                EndpointArgument.epmdPort(sources),
+                epmdPort,
                 resolver(),
-                this::runsAt);
+                port ->
+                        welcomeAt(port)
+                                .filter(it -> port != epmdPort || !it.has(Welcome.STANDALONE))
+                                .isPresent());
     }
 
-    private boolean runsAt(int port) {
+    private Optional<Welcome> welcomeAt(int port) {
         Duration timeout = timing().limit(OTHER_PEER_TIMEOUT);
-        try (MeshClient _ = connectHere(port, timeout)) {
-            return true;
+        try (MeshClient client = connectHere(port, timeout)) {
+            return Optional.of(client.welcome());
         } catch (MeshClientException noPeer) {
-            return false;
+            return Optional.empty();
         }
     }
 
