@@ -20,6 +20,7 @@ all() ->
         start_epmdHoldsThePortAndAWaitIsSet_waitsForThePeer,
         setWait_peerJoinsAloneAsTheFirstOfJoin_goesOn,
         setWait_restartedPeerJoinsAlone_goesOn,
+        setWait_hostDoesNotAnswer_goesOn,
         setWait_peerExpectsNoOther_ends,
         setWait_listingTimesOut_goesOn,
         setWait_runningNodeDoesNotAnswer_goesOn,
@@ -152,6 +153,23 @@ waits_for_other_peer(Config, StartOther) ->
     _ = StartOther(),
     ?assertEqual([], nodes_after_wait(A, Restarter)),
     ?assertEqual(0, logged(A, "epmesh:")).
+
+setWait_hostDoesNotAnswer_goesOn(Shared) ->
+    [Config, OfOther] = [with_unused_port(Shared) || _ <- [1, 2]],
+    [Own, Other] = [epmesh_world:free_port() || _ <- [1, 2]],
+    [_, Peer] = [mesh_peer(Config, Own, [Own]), mesh_peer(OfOther, Other, [Own])],
+    A = start(Config, a, #{env => ?LONG_WAIT}),
+    States = fun() ->
+        {ok, Peers} = call(A, {epmesh_session, request, [peers, ?HANG]}),
+        lists:sort([State || #{state := State} <- Peers])
+    end,
+    until(fun() -> States() =:= [up, up] end),
+    epmesh_world:kill(Peer),
+    until(fun() -> States() =:= [orphaned, up] end),
+    Restarter = begin_wait(A),
+    ?assertNot(has_started(A, Restarter)),
+    _ = mesh_peer(OfOther, Other, [Own]),
+    ?assertEqual([], nodes_after_wait(A, Restarter)).
 
 setWait_peerExpectsNoOther_ends(Config) ->
     A = start(Config, a, #{env => ?LONG_WAIT}),

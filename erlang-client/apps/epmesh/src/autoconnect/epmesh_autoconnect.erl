@@ -177,25 +177,41 @@ await_attempts(_Ended, State) ->
     await_connection(State).
 
 await_connection(#state{phase = connection, wait = Wait} = State) ->
-    case Wait =/= undefined andalso epmesh_wait:is_set(Wait) andalso unreached(State) of
-        [_ | _] = Nodes ->
-            case epmesh_wait:has_run_out(Wait) of
-                true -> run(give_up({connection, Nodes}, State));
-                false -> State
-            end;
-        _ ->
-            run(State)
+    case Wait =/= undefined andalso epmesh_wait:is_set(Wait) andalso not is_connected(State) of
+        true -> await_knowledge(missing(State), Wait);
+        false -> run(State)
     end;
 await_connection(State) ->
     State.
 
-%% The nodes that are known to run and have not refused this one, if no target is connected.
-unreached(#state{targets = Targets, dialler = Dialler}) ->
+await_knowledge({none, State}, _Wait) ->
+    run(State);
+await_knowledge({Obstacle, State}, Wait) ->
+    case epmesh_wait:has_run_out(Wait) of
+        true -> run(give_up(Obstacle, State));
+        false -> State
+    end.
+
+is_connected(#state{targets = Targets, dialler = Dialler}) ->
     All = [Name || #target{names = Names} <- maps:values(Targets), Name <- Names],
+    All -- epmesh_dial:connected(Dialler) =/= All.
+
+%% What keeps a node without a connection from knowing that it is the first. The names are listed
+%% again, because those of a host that has just returned may not have arrived here.
+missing(State) ->
+    case unreached(State) =:= [] andalso epmesh_wait:names_of_all_hosts() of
+        false -> {{connection, unreached(State)}, State};
+        {waiting, Obstacle} -> {Obstacle, State};
+        {peer, Entries} ->
+            Now = listed(Entries, State),
+            {hd([{connection, Nodes} || [_ | _] = Nodes <- [unreached(Now)]] ++ [none]), Now}
+    end.
+
+%% The nodes that are known to run, and have not refused this one.
+unreached(#state{targets = Targets}) ->
     [
         Name
-     || All -- epmesh_dial:connected(Dialler) =:= All,
-        #target{names = [Name | _], entry = Entry, refusals = 0} <- maps:values(Targets),
+     || #target{names = [Name | _], entry = Entry, refusals = 0} <- maps:values(Targets),
         #{state := up, source := Source} <- [Entry],
         Source =:= live orelse Source =:= adopted
     ].

@@ -6,7 +6,8 @@
 %% whether other nodes run.
 -module(epmesh_wait).
 
--export([start/0, longest_ms/0, is_set/1, has_run_out/1, names/1, retry_session/0, report/2]).
+-export([start/0, longest_ms/0, is_set/1, has_run_out/1, names/1, names_of_all_hosts/0]).
+-export([retry_session/0, report/2]).
 
 -export_type([wait/0, obstacle/0]).
 
@@ -22,6 +23,7 @@
     {no_answer, epmesh_session:failure()}
     | other_peers
     | own_name
+    | {hosts, [binary(), ...]}
     | {connection, [node(), ...]}.
 
 %% Begins the wait, and logs an invalid setting.
@@ -82,6 +84,19 @@ names({Kind, _Seconds, _Deadline}) ->
             {waiting, {no_answer, Reason}}
     end.
 
+%% The entries of the mesh, unless a host's peer does not answer, and so its nodes are unknown.
+-spec names_of_all_hosts() -> {peer, [epmesh:entry()]} | {waiting, obstacle()}.
+names_of_all_hosts() ->
+    case epmesh_session:request(peers, ms(request)) of
+        {ok, Peers} ->
+            case [Host || #{state := orphaned, hosts := [Host | _]} <- Peers] of
+                [] -> list(peer);
+                Hosts -> {waiting, {hosts, Hosts}}
+            end;
+        {error, Reason} ->
+            {waiting, {no_answer, Reason}}
+    end.
+
 ask_peer(default) ->
     epmesh_session:request(readiness, ms(ask));
 ask_peer(set) ->
@@ -136,9 +151,13 @@ explain(own_name) ->
         ["the peer at ", epmesh_connector:describe(), " does not list it under its name. "],
         "\"epmesh doctor\" on that peer's host says why."
     ];
-explain({connection, [First | Others]}) ->
+explain({hosts, Hosts}) ->
+    ["no peer answers on ", first_of(Hosts), ". Run \"epmesh forget\" for a host that is gone."];
+explain({connection, Nodes}) ->
     [
-        ["the mesh lists ", atom_to_binary(First, utf8)],
-        [io_lib:format(" and ~b more", [length(Others)]) || Others =/= []],
+        ["the mesh lists ", first_of([atom_to_binary(Node, utf8) || Node <- Nodes])],
         ", but no connection succeeded. epmesh:diagnose/1 says why."
     ].
+
+first_of([Only]) -> Only;
+first_of([First | Others]) -> [First, " and ", integer_to_list(length(Others)), " more"].
