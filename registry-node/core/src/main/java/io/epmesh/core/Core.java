@@ -167,7 +167,7 @@ public final class Core implements ReplicatedMesh.ThisPeer {
 
     private Welcome welcome() {
         String peer = registry.replication().identity().peer().toString();
-        boolean isStandalone = registry.configuration().gossip().isStandalone();
+        boolean isStandalone = configuration.gossip().isStandalone();
         return Welcome.of(peer, configuration.gossip().meshName(), SoftwareVersion.text())
                 .with(isStandalone ? Welcome.STANDALONE : 0);
     }
