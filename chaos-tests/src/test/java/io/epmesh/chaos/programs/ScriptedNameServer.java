@@ -12,15 +12,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// A fake name server that can fail in ways that dnsmasq cannot. It records each query.
 ///
 /// It resolves `db.corp.test` and the names in `corp.test` that start with `www`. It has a reverse
-/// name for every address except those that end in 0.
+/// name for every address except those that end in 0. A test can [#publish] more names.
 public final class ScriptedNameServer implements AutoCloseable {
     private static final Duration SLOW = Duration.ofSeconds(1);
 
@@ -44,17 +46,35 @@ public final class ScriptedNameServer implements AutoCloseable {
     private final DatagramSocket socket;
     private final Queue<String> queries = new ConcurrentLinkedQueue<>();
     private volatile Behaviour behaviour;
+    private volatile Map<String, String> published = Map.of();
 
     /// Gives a host one more address, 10.213.77.`last`, and serves there.
     public ScriptedNameServer(Host host, int last, Behaviour behaviour) {
+        this(host, addAddress(host, "10.213.77." + last), behaviour);
+    }
+
+    private ScriptedNameServer(Host host, String address, Behaviour behaviour) {
         this.behaviour = behaviour;
-        String address = "10.213.77." + last;
-        host.run("ip", "address", "add", address + "/24", "dev", "eth0").orFail();
         socket =
                 host.call(() ->
                         new DatagramSocket(
                                 new InetSocketAddress(InetAddress.ofLiteral(address), 53)));
         Thread.ofPlatform().name("name-server").daemon().start(this::serve);
+    }
+
+    /// Serves at 127.0.0.1 of a host.
+    public static ScriptedNameServer onLoopback(Host host, Behaviour behaviour) {
+        return new ScriptedNameServer(host, "127.0.0.1", behaviour);
+    }
+
+    private static String addAddress(Host host, String address) {
+        host.run("ip", "address", "add", address + "/24", "dev", "eth0").orFail();
+        return address;
+    }
+
+    /// Gives each of these names one IPv4 address, and forgets the names of the previous call.
+    public void publish(Map<String, String> addresses) {
+        published = Map.copyOf(addresses);
     }
 
     /// The `resolv.conf` line that selects this server.
@@ -109,8 +129,10 @@ public final class ScriptedNameServer implements AutoCloseable {
         String name = String.join(".", labels);
         int type = query.getShort();
         queries.add(name + "/" + type);
+        String address = published.get(name);
         boolean exists =
-                name.matches("(www[^.]*|db)\\.corp\\.test|[1-9].*\\.arpa")
+                address != null
+                        || name.matches("(www[^.]*|db)\\.corp\\.test|[1-9].*\\.arpa")
                         || (now == Behaviour.WILDCARD && name.endsWith(".corp.test"));
         int code =
                 switch (now) {
@@ -119,7 +141,7 @@ public final class ScriptedNameServer implements AutoCloseable {
                     case EMPTY -> 0;
                     case HEALTHY, SLOW, DEAD, WILDCARD -> exists ? 0 : 3;
                 };
-        byte[] data = exists && code == 0 ? data(type) : new byte[0];
+        byte[] data = exists && code == 0 ? data(type, address) : new byte[0];
         int end = query.position() + Short.BYTES;
         ByteBuffer out = ByteBuffer.allocate(end + (data.length > 0 ? 12 + data.length : 0));
         out.putShort(query.getShort(0)).putShort((short) (0x8180 | code)).putShort((short) 1);
@@ -132,7 +154,11 @@ public final class ScriptedNameServer implements AutoCloseable {
         return out.array();
     }
 
-    private static byte[] data(int type) {
+    /// @param address the name's published address, if it has one
+    private static byte[] data(int type, @Nullable String address) {
+        if (address != null) {
+            return type == A ? InetAddress.ofLiteral(address).getAddress() : new byte[0];
+        }
         return switch (type) {
             case A -> InetAddress.ofLiteral("10.9.9.9").getAddress();
             case AAAA -> InetAddress.ofLiteral("fd00::9").getAddress();

@@ -8,6 +8,7 @@ import io.epmesh.chaos.hosts.ErlangNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,10 +39,23 @@ record Caller(Scene scene, ErlangNode node) {
                         case whereis(T) of undefined -> Call(); \
                         Pid -> Pid ! self(), receive {Pid, Outcome} -> Outcome end end.\
                         """);
+        return outcome(call.toString(), answer, source -> network(call, source));
+    }
+
+    /// Makes a call of a [NameScene] once. Such calls never have the production timeouts, because
+    /// too many of them wait for a silent name server.
+    static Outcome call(ErlangNode node, String target, boolean waitsForDns)
+            throws IOException, InterruptedException {
+        String code = "%sT = '%s', %sCall().".formatted(timeouts(waitsForDns), target, CALL);
+        return outcome(target, node.eval(code), Network::of);
+    }
+
+    /// @param network gives the network of a source address
+    private static Outcome outcome(String call, String answer, Function<String, Network> network) {
         Matcher fields = ANSWER.matcher(answer);
         assertThat(fields.matches()).as("%s: %s (expected: an outcome)", call, answer).isTrue();
         return new Outcome(
-                Optional.ofNullable(fields.group(2)).map(source -> network(call, source)),
+                Optional.ofNullable(fields.group(2)).map(network),
                 Optional.ofNullable(fields.group(3)),
                 Duration.ofMillis(Long.parseLong(fields.group(1))));
     }
@@ -60,18 +74,17 @@ record Caller(Scene scene, ErlangNode node) {
 
     private String eval(Call call, String expression) throws IOException, InterruptedException {
         String target = "T = '%s', ".formatted(call.target().name());
-        return node.eval(timeouts(call) + target + CALL + expression);
+        String timeouts = Deadlines.ARE_USUAL ? "" : timeouts(scene.waitsForDns(call));
+        return node.eval(timeouts + target + CALL + expression);
     }
 
     /// Erlang code that raises the client's timeouts, so that a busy machine cannot trigger them.
     /// The DNS timeouts are shortened instead if the scene's name server never answers this call.
-    /// Empty in runs that keep the production timeouts.
-    private String timeouts(Call call) {
-        String expiring = scene.waitsForDns(call) ? "{resolve, 1}, {resolve_local, 1}, " : "";
-        return Deadlines.ARE_USUAL
-                ? ""
-                : "application:set_env(epmesh, times, [%s{all, %d}]), "
-                        .formatted(expiring, HANG_MILLIS);
+    private static String timeouts(boolean waitsForDns) {
+        String expiring =
+                waitsForDns ? "{resolve, 1}, {resolve_local, 1}, {resolve_required, 1}, " : "";
+        return "application:set_env(epmesh, times, [%s{all, %d}]), "
+                .formatted(expiring, HANG_MILLIS);
     }
 
     /// A relay hides the source address, so scenes with a relay have only one network.

@@ -220,7 +220,7 @@ final class MeshRun {
                 && entry.path("port").asInt() == scene.port(target, round);
     }
 
-    private static void checkAgreement(Host host, int running) {
+    static void checkAgreement(Host host, int running) {
         assertThat(host.api("peers").findValuesAsString("state"))
                 .filteredOn("up"::equals)
                 .as("peers that are up on %s", host)
@@ -229,20 +229,16 @@ final class MeshRun {
         assertThat(status.path("converged").asBoolean()).as("%s", status).isTrue();
     }
 
-    /// Adds a marker mapping, and waits until the callers see it. Updates arrive in order, so they
-    /// then have all earlier changes too. Without this wait, a call could succeed on stale data.
+    /// Waits until the callers know all that their peers know.
     private void awaitCallers(Round round) {
         for (int host : hostsWithPeers(round)) {
             String mark = "mark-%s-%d".formatted(round, host).toLowerCase(Locale.ROOT);
-            map(host, "mark@" + mark, Network.LAN.address(host), 9);
-            // By itself, a node reads the hosts file again only after 5 s.
-            String resolves =
-                    "inet_db:set_hosts_file(inet_db:res_option(hosts_file)),"
-                            + " element(1, inet:getaddr(\"%s\", inet)) =:= ok.".formatted(mark);
-            String isListed =
-                    "epmesh_names:endpoint(<<\"mark@%s\">>) =/= undefined.".formatted(mark);
-            await(new CallerKey(CallerMode.ENV, host), resolves);
-            awaitClients(host, isListed);
+            Marker marker = Marker.add(stage.host(host), mark);
+            callers.forEach((key, caller) -> {
+                if (key.host() == host) {
+                    marker.await(key.mode(), caller.node());
+                }
+            });
             scene.targets().stream()
                     .filter(it -> it.host() == host && !it.isMapped() && it.isOnlyOnLoopback())
                     .filter(it -> scene.isRunning(it, round))

@@ -37,7 +37,7 @@ record Oracles(Scene scene, Map<Call, Outcome> plain) {
                         .filter(it -> it.applies(scene, mode, call))
                         .findFirst();
         if (exemption.isEmpty()) {
-            return Optional.of(new Demand(equivalent(network, call), reason));
+            return Optional.of(new Demand(equivalent(network, call.isLocal()), reason));
         }
         return exemption
                 .get()
@@ -46,17 +46,17 @@ record Oracles(Scene scene, Map<Call, Outcome> plain) {
                 .filter(it -> scene.canUse(it, call))
                 .map(dialled ->
                         new Demand(
-                                equivalent(dialled, call),
+                                equivalent(dialled, call.isLocal()),
                                 "%s, and %s says %s".formatted(reason, exemption.get(), dialled)));
     }
 
     /// The networks that are acceptable in place of `network`. A local connection never leaves its
     /// host, so any of the host's addresses will do. But loopback is required where it is expected,
     /// because only loopback connections survive the loss of the other addresses.
-    private static Set<Network> equivalent(Network network, Call call) {
+    static Set<Network> equivalent(Network network, boolean isLocal) {
         if (network.isLoopback()) {
             return Set.of(Network.LOOPBACK, Network.SECOND_LOOPBACK);
         }
-        return call.isLocal() ? Set.of(Network.values()) : Set.of(network);
+        return isLocal ? Set.of(Network.values()) : Set.of(network);
     }
 }

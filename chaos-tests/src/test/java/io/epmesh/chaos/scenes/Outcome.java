@@ -17,6 +17,11 @@ record Outcome(Optional<Network> network, Optional<String> host, Duration time) 
         return host.equals(Optional.of("h" + target.host()));
     }
 
+    boolean isAt(Place place) {
+        return host.equals(Optional.of("h" + place.host()))
+                && network.equals(Optional.of(place.network()));
+    }
+
     @Override
     public String toString() {
         String result =

@@ -17,7 +17,7 @@ import java.util.function.Function;
 /// Closing it ends all processes on them.
 final class Stage implements AutoCloseable {
     /// VM flags that save CPU and memory, because many nodes share few cores.
-    private static final String FRUGAL =
+    static final String FRUGAL =
             "+S 1:1 +SDcpu 1 +SDio 1 +P 4096 +Q 1024 +sbwt none +sbwtdcpu none +sbwtdio none"
                     + " -connect_all false";
 
@@ -26,7 +26,7 @@ final class Stage implements AutoCloseable {
             Deadlines.ARE_USUAL ? "-kernel net_setuptime 7" : ErlangNode.SETUP_TIME;
 
     /// If the name server is silent, a query takes longer than any [#SETUP_TIME].
-    private static final String RESOLVER = "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n";
+    static final String RESOLVER = "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n";
 
     private static final int COPY_PORT = 9190;
 
@@ -67,17 +67,29 @@ final class Stage implements AutoCloseable {
             }
         }
         if (scene.hasVpn()) {
-            ip(1, "link add vpn type veth peer name vpn netns " + host(2).entry().network());
-            for (int host : Scene.HOSTS) {
-                ip(host, "link set vpn addrgenmode none");
-                ip(host, "address add %s/24 dev vpn".formatted(Network.VPN.address(host)));
-                ip(host, "link set vpn up");
-            }
+            addVpn(hosts);
+        }
+    }
+
+    /// Connects h1 and h2 by a second network.
+    static void addVpn(Hosts hosts) {
+        ip(
+                hosts.host(1),
+                "link add vpn type veth peer name vpn netns " + hosts.host(2).entry().network());
+        for (int number : Scene.HOSTS) {
+            Host host = hosts.host(number);
+            ip(host, "link set vpn addrgenmode none");
+            ip(host, "address add %s/24 dev vpn".formatted(Network.VPN.address(number)));
+            ip(host, "link set vpn up");
         }
     }
 
     private void ip(int host, String arguments) {
-        host(host).run(("ip " + arguments).split(" ", -1)).orFail();
+        ip(host(host), arguments);
+    }
+
+    private static void ip(Host host, String arguments) {
+        host.run(("ip " + arguments).split(" ", -1)).orFail();
     }
 
     Host host(int number) {
