@@ -10,12 +10,12 @@ import java.util.Optional;
 enum Exemption {
     /// The Erlang client dials the address that the user has chosen for the target's peer. This
     /// applies to a registered node on another host that listens on all addresses and whose host
-    /// part is not an IP address.
+    /// part is not an IP address. Our replacement for epmdless does the same.
     CLIENT_DIALS_ADVERTISE("client-connections.md#which-address-is-dialled") {
         @Override
         boolean applies(Scene scene, CallerMode mode, Call call) {
             Target target = call.target();
-            return mode == CallerMode.CLIENT
+            return !mode.isOrdinary()
                     && scene.hasChosenNetwork(target.host(), call.round())
                     && !call.isLocal()
                     && !target.isMapped()
@@ -45,13 +45,11 @@ enum Exemption {
 
     /// A mapping without an address points to the address to which its writer resolved the host
     /// name, or follows the address that this host advertises. The Erlang client dials that address
-    /// unless the name resolves to loopback. Our replacement for epmdless does the same if the
-    /// nodes do not share one port, which the original library could not handle.
+    /// unless the name resolves to loopback. So does our replacement for epmdless.
     CLIENT_DIALS_MAPPED_HOST("mappings.md#the-address-of-a-mapping") {
         @Override
         boolean applies(Scene scene, CallerMode mode, Call call) {
-            return (mode == CallerMode.CLIENT
-                            || (mode == CallerMode.LIBRARY && !scene.hasSharedPort()))
+            return !mode.isOrdinary()
                     && call.target().listing() instanceof MappedByName
                     && scene.named(call).filter(Network::isLoopback).isEmpty();
         }
