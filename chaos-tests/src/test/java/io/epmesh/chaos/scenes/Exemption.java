@@ -45,11 +45,13 @@ enum Exemption {
 
     /// A mapping without an address points to the address to which its writer resolved the host
     /// name, or follows the address that this host advertises. The Erlang client dials that address
-    /// unless the name resolves to loopback. So does our replacement for epmdless.
+    /// unless the name resolves to loopback. Our replacement for epmdless does the same if the
+    /// nodes do not share one port, which the original library could not handle.
     CLIENT_DIALS_MAPPED_HOST("mappings.md#the-address-of-a-mapping") {
         @Override
         boolean applies(Scene scene, CallerMode mode, Call call) {
-            return !mode.isOrdinary()
+            return (mode == CallerMode.CLIENT
+                            || (mode == CallerMode.LIBRARY && !scene.hasSharedPort()))
                     && call.target().listing() instanceof MappedByName
                     && scene.named(call).filter(Network::isLoopback).isEmpty();
         }

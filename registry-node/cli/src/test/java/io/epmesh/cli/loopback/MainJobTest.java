@@ -57,7 +57,10 @@ final class MainJobTest {
             // A node without the client reaches h9 through a loopback alias, which only Linux has
             // by default.
             Node ordinary =
-                    new Node(machine, h2.env(OS.LINUX.isCurrentOs() ? "" : "--client"), "a@h2");
+                    new Node(
+                            machine,
+                            h2.env(OS.LINUX.isCurrentOs() ? "--forward" : "--client"),
+                            "a@h2");
             Node withClient = new Node(machine, h3.env("--client"), "b@h3");
             h1.awaitNames("a@h2", "b@h3");
             assertThat(withClient.eval("net_adm:ping(c@h9)")).isEqualTo("pang");

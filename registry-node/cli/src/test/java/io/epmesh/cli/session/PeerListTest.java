@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 final class PeerListTest {
@@ -17,16 +16,13 @@ final class PeerListTest {
     private static final EndpointArgument FAR = peer("far.test");
     private static final EndpointArgument UNKNOWN = peer("unknown.test");
 
-    private static final Function<String, Optional<String>> NO_DNS =
-            host -> {
-                throw new AssertionError("resolved " + host);
-            };
-
     @Test
     void peerAtTheEpmdPort_comesFirst_whateverIsListed() {
         var local = new EndpointArgument(Optional.empty(), Optional.of(4369));
         for (List<EndpointArgument> listed : List.of(List.of(FAR), List.of(FAR, HERE))) {
-            PeerList peers = PeerList.ofRunning(listed, 4369, NO_DNS, _ -> true).orStopped(NO_DNS);
+            PeerList peers =
+                    PeerList.ofRunning(listed, 4369, PeerListTest::noDns, _ -> true)
+                            .orStopped(PeerListTest::noDns);
 
             assertThat(peers.ownOrAll()).containsExactly(local);
             assertThat(peers.ownFirst()).startsWith(local, FAR);
@@ -49,15 +45,20 @@ final class PeerListTest {
     @Test
     void ownAddress_needsNoResolver() {
         PeerList peers =
-                PeerList.ofRunning(List.of(FAR, peer("127.0.0.1")), 4369, NO_DNS, _ -> true)
-                        .orStopped(NO_DNS);
+                PeerList.ofRunning(
+                                List.of(FAR, peer("127.0.0.1")),
+                                4369,
+                                PeerListTest::noDns,
+                                _ -> true)
+                        .orStopped(PeerListTest::noDns);
 
         assertThat(peers.ownOrAll()).containsExactly(peer("127.0.0.1"));
     }
 
     @Test
     void name_thatCannotBeARunningPeerOfThisHost_isNotResolved() {
-        PeerList peers = PeerList.ofRunning(List.of(FAR, HERE), 5369, NO_DNS, _ -> false);
+        PeerList peers =
+                PeerList.ofRunning(List.of(FAR, HERE), 5369, PeerListTest::noDns, _ -> false);
 
         assertThat(peers.ownFirst()).containsExactly(FAR, HERE);
     }
@@ -82,11 +83,15 @@ final class PeerListTest {
     }
 
     private static PeerList resolved(EndpointArgument... peers) {
-        return PeerList.ofRunning(List.of(peers), 4369, NO_DNS, _ -> false)
+        return PeerList.ofRunning(List.of(peers), 4369, PeerListTest::noDns, _ -> false)
                 .orStopped(host -> Optional.ofNullable(DNS.get(host)));
     }
 
     private static EndpointArgument peer(String host) {
         return new EndpointArgument(Optional.of(host), Optional.of(4369));
+    }
+
+    private static Optional<String> noDns(String host) {
+        throw new AssertionError("resolved " + host);
     }
 }
