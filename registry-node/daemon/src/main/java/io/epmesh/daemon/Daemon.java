@@ -92,7 +92,7 @@ public final class Daemon implements Core.Hooks {
         relay = new RelayAddon(registry, lookups.resolver(), tunnelKey);
         dns = new PeerDns(configuration, replication, lookups.aliases(), onBug);
         replication.onPublished((_, _) -> dns.changed());
-        lookups.resolver().resolvedHosts().readFrom(dns::resolved);
+        lookups.resolver().resolvedHosts().readFrom(dns::resolved, dns::resolveAgain);
         Operator operator =
                 checked.operator()
                         .orElseGet(() ->

@@ -3,28 +3,35 @@ package io.epmesh.core.lookup;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.ResolvedHost;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// The addresses to which the mesh's host names resolve on this host. The DNS add-on looks them up
 /// in the background, so no caller waits for a name server. Thread-safe.
 public final class ResolvedHosts {
     private volatile Function<String, ResolvedHost> source = _ -> ResolvedHost.UNKNOWN;
+    private volatile Consumer<String> resolveAgain = _ -> {};
 
     ResolvedHosts() {}
 
-    /// Sets the function that answers [#of]. It must not block.
-    public void readFrom(Function<String, ResolvedHost> answers) {
+    /// Sets the functions that give a name's last answer and that renew it. Neither may block.
+    public void readFrom(Function<String, ResolvedHost> answers, Consumer<String> renew) {
         source = answers;
+        resolveAgain = renew;
     }
 
-    public ResolvedHost of(String host) {
+    /// The last answer for a name that a node is about to dial. The name is then resolved again, so
+    /// that the peer knows the network that the node has used, even if the name server ends.
+    public ResolvedHost forConnection(String host) {
+        resolveAgain.accept(host);
         return source.apply(host);
     }
 
     /// The address that callers on this host dial for a node; see [NodeEntry#addressFor].
     String addressOf(NodeEntry entry) {
-        return entry.otherAddresses().isEmpty()
-                ? entry.address()
-                : entry.addressFor(of(entry.node().host()).addresses().orElse(List.of()));
+        if (entry.otherAddresses().isEmpty()) {
+            return entry.address();
+        }
+        return entry.addressFor(source.apply(entry.node().host()).addresses().orElse(List.of()));
     }
 }

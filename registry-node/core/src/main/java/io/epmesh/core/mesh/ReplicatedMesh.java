@@ -191,7 +191,7 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public ResolvedHost resolvedHost(String host) {
-        return resolver.resolvedHosts().of(host);
+        return resolver.resolvedHosts().forConnection(host);
     }
 
     @Override

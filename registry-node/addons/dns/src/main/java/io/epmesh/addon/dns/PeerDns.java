@@ -131,6 +131,11 @@ public final class PeerDns implements AutoCloseable {
         return running.map(it -> it.files().selection().lookup(host)).orElse(ResolvedHost.UNKNOWN);
     }
 
+    /// Renews the answer of [#resolved] in the background.
+    public void resolveAgain(String host) {
+        running.ifPresent(it -> it.files().resolveAgain(host));
+    }
+
     /// {@return the resolver files that cannot be written}
     public List<UnwrittenFile> unwritten() {
         return running.map(it -> it.files().unwritten()).orElse(List.of());

@@ -112,6 +112,11 @@ final class BackgroundChecks {
         checks.entrySet().forEach(this::repeat);
     }
 
+    /// Queues a check for a repeat if it is one of this round.
+    void repeat(Check check) {
+        Optional.ofNullable(checks.get(check)).ifPresent(state -> repeat(Map.entry(check, state)));
+    }
+
     /// The idle checks with a matching result, oldest first.
     private Stream<Map.Entry<Check, State>> idle(Predicate<Result> which) {
         return checks.entrySet().stream()

@@ -157,6 +157,13 @@ final class HostsKeeper {
         update();
     }
 
+    void resolveAgain(String host) {
+        checks.repeat(new ResolverCheck.Resolves(DomainNames.lower(host)));
+        if (!hasQueuedChecks) {
+            startChecks();
+        }
+    }
+
     /// Handles a new result. While checks are queued, possibly thousands, results are applied only
     /// at each tick.
     private void checked() {

@@ -87,6 +87,11 @@ public final class ResolverFiles implements AutoCloseable {
         hosts.changed();
     }
 
+    /// Repeats the lookup of a host name of the mesh, and ignores other names. Any thread.
+    public void resolveAgain(String host) {
+        thread.execute(() -> hosts.resolveAgain(host));
+    }
+
     /// The content of the hosts file. Any thread.
     public HostsSelection.Result selection() {
         return hosts.state().selection();

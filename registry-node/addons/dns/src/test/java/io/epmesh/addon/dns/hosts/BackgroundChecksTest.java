@@ -50,6 +50,15 @@ class BackgroundChecksTest {
     }
 
     @Test
+    void repeat_runsACheckOfTheRoundOnce_andIgnoresOthers() {
+        complete(50);
+        List.of(7, 7, 50).forEach(number -> checks.repeat(all.get(number)));
+        checks.start(50);
+        finish();
+        assertThat(ran).containsExactly(7);
+    }
+
+    @Test
     void outage_costsOneCheckATick_andItsEndRepeatsAllThatFailed() {
         answer = Result.FAILED;
         complete(50);
