@@ -244,7 +244,8 @@ operatorToken_staysOnItsHost(Config) ->
     Add = {epmesh, add_node, ["d@" ++ host(4), 8002]},
     Hears = fun(Server, Host) ->
         {Pid, Port} = epmesh_world:call(Server, {epmesh_eavesdropper, start, []}),
-        A = node(Config, 2, a, Stock ++ ["-pa", epmesh_world:ebin()], ?EPMD_PORT, [
+        %% The node has another EPMD port, because the host's own peer would come first.
+        A = node(Config, 2, a, Stock ++ ["-pa", epmesh_world:ebin()], ?EPMD_PORT + 100, [
             {"EPMESH_PEER", Host ++ ":" ++ integer_to_list(Port)} | Token
         ]),
         {error, _} = epmesh_world:call(A, Add),
