@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -271,7 +272,7 @@ class DnsServerTest {
     private Responder responder(FakeView of, List<InetSocketAddress> servers) {
         return new Responder(
                 of,
-                () -> HostsSelection.Result.restored(listed, resolved),
+                () -> HostsSelection.Result.restored(listed, resolved, Set.of()),
                 new Forwarder(() -> servers, LONGER_THAN_DIG_MILLIS),
                 usual -> deadlines.of(usual));
     }

@@ -111,6 +111,18 @@ class PeerDnsTest {
         }
     }
 
+    /// Without that answer, a silent name server would fail the calls to a host in two networks.
+    @Test
+    void negativeAnswer_survivesARestart(@TempDir Path directory) throws Exception {
+        Path answers = Files.writeString(directory.resolve("hosts.system"), "# no address: db\n");
+        try (PeerDns dns = start(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:0"))) {
+            await("the inetrc is written").until(() -> Files.exists(directory.resolve("inetrc")));
+            assertThat(dns.resolved("db").addresses()).contains(List.of());
+            assertThat(dns.resolved("other").addresses()).isEmpty();
+        }
+        assertThat(answers).content().startsWith("# The system").endsWith("# no address: db\n");
+    }
+
     private static PeerDns start(Path directory, Map<ConfigurationKey, String> flags)
             throws Exception {
         return start(configuration(directory, flags));

@@ -40,10 +40,6 @@ final class HostsKeeper {
             HostsSelection.Result selection,
             Map<String, HostNodes> nodes,
             Map<PeerId, PeerDescription> peers) {
-        static State of(HostsFile file, HostsFile resolved) {
-            return new State(HostsSelection.Result.restored(file, resolved), Map.of(), Map.of());
-        }
-
         /// Whether the hosts file may still change for `host`. If `host` is empty, checks the hosts
         /// of all peers and registered nodes.
         boolean isPending(Optional<String> host, NameTable table) {
@@ -90,7 +86,11 @@ final class HostsKeeper {
     private final NodesByHost nodes = new NodesByHost();
     private final NetworkChoices choices = new NetworkChoices();
 
-    private volatile State state = State.of(HostsFile.EMPTY, HostsFile.EMPTY);
+    private volatile State state =
+            new State(
+                    HostsSelection.Result.restored(HostsFile.EMPTY, HostsFile.EMPTY, Set.of()),
+                    Map.of(),
+                    Map.of());
 
     private Absent absent = new Absent(false, List.of());
     private Set<String> excluded = Set.of();
@@ -126,8 +126,8 @@ final class HostsKeeper {
     }
 
     /// Initialises the state from the files that were saved before the peer restarted.
-    void restore(HostsFile file, HostsFile resolved) {
-        state = State.of(file, resolved);
+    void restore(HostsSelection.Result saved) {
+        state = new State(saved, Map.of(), Map.of());
     }
 
     /// Schedules an update after the name table has changed.

@@ -91,9 +91,9 @@ public final class HostsSelection {
             boolean arePeersPending,
             int omitted) {
         /// The initial result after a restart, made from the saved files.
-        public static Result restored(HostsFile file, HostsFile resolved) {
+        public static Result restored(HostsFile file, HostsFile resolved, Set<String> answered) {
             return new Result(
-                    file, file.filter(it -> !it.hasAlias()), resolved, Set.of(), Set.of(), true, 0);
+                    file, file.filter(it -> !it.hasAlias()), resolved, answered, Set.of(), true, 0);
         }
 
         /// The system's last answer for a host name.

@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// The files in a peer's data directory that nodes read: `inetrc` and `hosts`, or `inetrc.forward`
 /// and `hosts.forward`. The file `hosts.system` keeps the system's answers for a start during an
@@ -33,6 +35,9 @@ public final class ResolverFiles implements AutoCloseable {
 
     private static final String RESOLVED_HEADER =
             "# The system's last answers for hosts of the mesh. epmesh writes this file.\n";
+
+    /// Starts the line of a name that the system does not know. In a hosts file, that is a comment.
+    private static final String NO_ADDRESS = "# no address: ";
 
     private final MeshView mesh;
     private final Duration refresh;
@@ -146,23 +151,39 @@ public final class ResolverFiles implements AutoCloseable {
     }
 
     private void restore() {
-        HostsFile resolved = read(resolvedFile);
-        SequencedMap<String, HostsFile.Host> listed = new LinkedHashMap<>(read(hostsFile).hosts());
-        listed.putAll(read(forwardFile).filter(HostsFile.Host::hasAlias).hosts());
-        hosts.restore(new HostsFile(listed), resolved);
-        if (!resolved.hosts().isEmpty()) {
-            wanted.put(Kind.HOSTS_SYSTEM, new Wanted(resolvedFile, resolved.text(RESOLVED_HEADER)));
+        String answers = read(resolvedFile);
+        Set<String> unknown =
+                answers.lines()
+                        .filter(it -> it.startsWith(NO_ADDRESS))
+                        .map(it -> it.substring(NO_ADDRESS.length()))
+                        .collect(Collectors.toSet());
+        SequencedMap<String, HostsFile.Host> listed =
+                new LinkedHashMap<>(HostsFile.parse(read(hostsFile)).hosts());
+        listed.putAll(HostsFile.parse(read(forwardFile)).filter(HostsFile.Host::hasAlias).hosts());
+        hosts.restore(
+                HostsSelection.Result.restored(
+                        new HostsFile(listed), HostsFile.parse(answers), unknown));
+        if (!selection().resolved().hosts().isEmpty() || !unknown.isEmpty()) {
+            wanted.put(Kind.HOSTS_SYSTEM, new Wanted(resolvedFile, answers(selection())));
         }
     }
 
-    private static HostsFile read(ResolverFile file) {
+    private static String answers(HostsSelection.Result selection) {
+        return selection.answered().stream()
+                .filter(it -> selection.resolved().addresses(it).isEmpty())
+                .sorted()
+                .map(it -> NO_ADDRESS + it + "\n")
+                .collect(Collectors.joining("", selection.resolved().text(RESOLVED_HEADER), ""));
+    }
+
+    private static String read(ResolverFile file) {
         try {
-            return HostsFile.parse(file.read());
+            return file.read();
         } catch (NoSuchFileException _) {
-            return HostsFile.EMPTY; // the first start
+            return ""; // the first start
         } catch (IOException e) {
             LOG.log(Level.WARNING, "dns: cannot read {0}: {1}", file.path(), e.toString());
-            return HostsFile.EMPTY;
+            return "";
         }
     }
 
@@ -188,8 +209,9 @@ public final class ResolverFiles implements AutoCloseable {
 
     private void write(HostsSelection.Result selection) {
         writeHosts(selection.plainFile(), selection.forwardFile());
-        if (!selection.resolved().equals(selection().resolved())) {
-            write(Kind.HOSTS_SYSTEM, resolvedFile, selection.resolved().text(RESOLVED_HEADER));
+        if (!selection.resolved().equals(selection().resolved())
+                || !selection.answered().equals(selection().answered())) {
+            write(Kind.HOSTS_SYSTEM, resolvedFile, answers(selection));
         }
     }
 

@@ -64,8 +64,14 @@ final class SystemAnswers {
         return chosen.isEmpty() || now.stream().anyMatch(ofHost::contains) ? now : chosen;
     }
 
-    /// The names given to [#addresses] for which the resolver has ever answered.
+    /// The names for which the resolver has ever answered. As in [#resolved], those that were not
+    /// looked up this time are kept up to the size limit.
     Set<String> answered() {
+        answeredBefore.stream()
+                .filter(it -> !answered.contains(it))
+                .limit(Math.max(0, HostsSelection.MAX_HOSTS - answered.size()))
+                .toList()
+                .forEach(answered::add);
         return answered;
     }
 

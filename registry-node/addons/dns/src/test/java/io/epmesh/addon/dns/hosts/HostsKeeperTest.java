@@ -10,6 +10,7 @@ import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -81,7 +82,7 @@ class HostsKeeperTest {
 
     @Test
     void restoredHost_staysUntilThisPeerHasJoined_andWhileItsPeerIsAbsent() throws Exception {
-        keeper.restore(WITH_H9, HostsFile.EMPTY);
+        keeper.restore(HostsSelection.Result.restored(WITH_H9, HostsFile.EMPTY, Set.of()));
         view.isJoined = false;
         assertThat(tick().hosts()).containsKey("h9");
 
