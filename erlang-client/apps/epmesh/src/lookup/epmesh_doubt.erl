@@ -38,11 +38,11 @@ loopback(inet6) -> {0, 0, 0, 0, 0, 0, 0, 1}.
 
 by_address(none, _Entry) ->
     listed;
-by_address(Address, Entry) ->
+by_address(Address, #{address := Listed} = Entry) ->
     case {is_at(Address, Entry), epmesh_this_host:is_loopback(Address)} of
-        {true, _} -> listed;
+        {true, IsLoopback} when IsLoopback; Address =:= Listed -> listed;
         {false, true} -> {unlisted, {ok, Address}};
-        {false, false} -> among_others(others(Entry), Address, Entry)
+        {IsAt, false} -> among([listed || IsAt] ++ others_at(Address, Entry), Address, Entry)
     end.
 
 %% Many hosts have the same loopback and bridge addresses, so those stand only for this host.
@@ -54,25 +54,30 @@ is_at(Address, #{peer := Peer, address := Listed} = Entry) ->
         {true, _} -> IsAtOwnPeer andalso epmesh_this_host:is_own_address(Listed)
     end.
 
-others(#{node := Node, conflicting := IsOneOfSeveral}) ->
-    case IsOneOfSeveral andalso epmesh_session:request({entries, Node}, ms(ask)) of
-        {ok, Records} -> Records;
-        _SoleOrUnknown -> []
-    end.
+others_at(Address, #{node := Node, conflicting := IsOneOfSeveral}) ->
+    Entries = IsOneOfSeveral andalso epmesh_session:request({entries, Node}, ms(ask)),
+    [
+        {other, Other, Address}
+     || {ok, [_Listed | Others]} <- [Entries],
+        {_, _, Record} = Other <- Others,
+        runs_at(Address, epmesh_entry_codec:node_info(Record))
+    ].
 
-among_others([{_, _, Record} = Other | Rest], Address, Entry) ->
-    case is_at(Address, epmesh_entry_codec:node_info(Record)) of
-        true -> {other, Other, Address};
-        false -> among_others(Rest, Address, Entry)
-    end;
-%% The address may be a wildcard's, at which a firewall drops the request.
-among_others([], Address, #{address := Listed, port := Port} = Entry) ->
+%% The entry of a host that is down may remain, and must not keep the calls from a standby.
+runs_at(Address, #{state := State, port := Port} = Entry) ->
+    is_at(Address, Entry) andalso (State =:= up orelse epmesh_direct:probe(Address, Port) =:= open).
+
+%% Several hosts list a floating address that has moved, or that of their docker0. The address may
+%% also be a wildcard's, at which a firewall drops the request.
+among([Only], _Address, _Entry) ->
+    Only;
+among(NoneOrSeveral, Address, #{address := Listed, port := Port} = Entry) ->
     Ask = fun() -> epmesh_resolver:within(ms(probe), fun() -> ask_epmd(Address, Entry) end) end,
     case epmesh_resolver:unless_slow(Address, ms(silent_epmd), Ask) of
         {port, Found} when {Address, Found} =/= {Listed, Port} ->
             {unlisted, {ok, Address, Found, 6}};
         _SameOrNone ->
-            listed
+            hd(NoneOrSeveral ++ [listed])
     end.
 
 %% Only a peer finds a full name. If it confirms the only entry, a node with the same short name on

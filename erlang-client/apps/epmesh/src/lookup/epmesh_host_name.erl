@@ -17,7 +17,7 @@
 %% Returns the resolver's answer, which is [] if it denies the name or refuses the query. If the
 %% resolver is late, returns the earlier answer. Without one, waits as long as Patience says.
 %%
-%% The remembered answer keeps an address in OfHost until the name resolves to another of them.
+%% An earlier address in OfHost stays behind the new ones, until the name resolves to another.
 -spec resolve(Host :: binary(), family(), OfHost :: addresses(), short | long | required) ->
     {ok | earlier, addresses()} | silent.
 resolve(Host, Family, OfHost, Patience) ->
@@ -91,14 +91,18 @@ ask(Host, Family, OfHost) ->
     Query = fun() -> query(binary_to_list(Host), Family) end,
     case epmesh_resolver:within(ms(resolve_required), Query) of
         {ok, Addresses} ->
-            IsOfHost = fun(Address) -> lists:member(Address, OfHost) end,
-            Before = [It || [_ | _] = It <- [epmesh_shared_state:host_addresses(Host, Family)]],
-            Kept = [It || It <- [Addresses | Before], lists:any(IsOfHost, It)],
-            ok = epmesh_shared_state:set_host_addresses(Host, Family, hd(Kept ++ [Addresses])),
+            Before = epmesh_shared_state:host_addresses(Host, Family),
+            Kept = [It || is_list(Before), It <- Before, is_kept(It, Addresses, OfHost)],
+            ok = epmesh_shared_state:set_host_addresses(Host, Family, Addresses ++ Kept),
             {ok, Addresses};
         {error, _} ->
             {error, timeout}
     end.
+
+is_kept(_Earlier, _Answer = [], _OfHost) ->
+    true;
+is_kept(Earlier, Answer, OfHost) ->
+    lists:member(Earlier, OfHost) andalso [It || It <- Answer, lists:member(It, OfHost)] =:= [].
 
 %% inet:getaddrs/2 would return nxdomain for every failure.
 query(Name, Family) ->
