@@ -253,11 +253,11 @@ operatorToken_staysOnItsHost(Config) ->
         epmesh_world:call(Server, {epmesh_eavesdropper, heard, [Pid]})
     end,
     %% The hello ends with its features, of which 8 says that the client did not dial loopback.
-    ?assertEqual(<<77, 1:16, 1:16, 0:16, 0:16, (19 + 8):32>>, Hears(Elsewhere, address(1))),
+    ?assertEqual(<<77, 1:16, 1:16, 0:16, 0:16, (18 + 8):32>>, Hears(Elsewhere, address(1))),
     Here = node(Config, 2, here, Stock, ?EPMD_PORT, []),
     WithToken = <<77, 1:16, 1:16, 0:16, 16:16, "0123456789abcdef">>,
-    ?assertEqual(<<WithToken/binary, 19:32>>, Hears(Here, "127.0.0.1")),
-    ?assertEqual(<<WithToken/binary, (19 + 8):32>>, Hears(Here, address(2))).
+    ?assertEqual(<<WithToken/binary, 18:32>>, Hears(Here, "127.0.0.1")),
+    ?assertEqual(<<WithToken/binary, (18 + 8):32>>, Hears(Here, address(2))).
 
 %% b does not use the client, so its peer assumes the name b@nowhere2, and a must guess the real
 %% one.

@@ -328,7 +328,7 @@ received(Peer, LengthBytes) ->
 
 greeted() ->
     Peer = accepted(),
-    <<77, 1:16, 1:16, 0:16, 0:16, 3:32>> = received(Peer, 2),
+    <<77, 1:16, 1:16, 0:16, 0:16, 18:32>> = received(Peer, 2),
     Peer.
 
 welcomed() ->
