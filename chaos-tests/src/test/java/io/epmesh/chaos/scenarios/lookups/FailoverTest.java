@@ -22,13 +22,13 @@ final class FailoverTest {
 """
 ```
 h1$ ip address add 10.213.77.100/24 dev eth0
-h1$ epmesh start --insecure-gossip
+h1$ epmesh start --key-file mesh.pem
 h1$ PLACE=h1 erl -sname app@vip
 h1$ epmesh names
 app@vip …
 h1$ ip address delete 10.213.77.100/24 dev eth0
 h2$ ip address add 10.213.77.100/24 dev eth0
-h2$ epmesh start --insecure-gossip --join 10.0.0.1
+h2$ epmesh start --key-file mesh.pem --join 10.0.0.1
 h2$ PLACE=h2 erl -sname app@vip
 h1$ epmesh names
 app@vip 10.213.77.2:…loses a conflict
@@ -51,11 +51,11 @@ a> rpc:call(app@vip, os, getenv, ["PLACE"]).
                     Recipe.parse(
 """
 ```
-h1$ epmesh start --insecure-gossip
+h1$ epmesh start --key-file mesh.pem
 h1$ PLACE=h1 erl -sname app@svc
 h1$ epmesh names
 app@svc …
-h2$ epmesh start --insecure-gossip --join 10.0.0.1
+h2$ epmesh start --key-file mesh.pem --join 10.0.0.1
 h2$ PLACE=h2 erl -sname app@svc
 h1$ epmesh names
 app@svc 10.213.77.2:…loses a conflict
@@ -86,8 +86,8 @@ a> disconnect_node(app@svc), rpc:call(app@svc, os, getenv, ["PLACE"]).
                     Recipe.parse(
 """
 ```
-h1$ epmesh start --insecure-gossip --host-name h1,h2
-h2$ epmesh start --insecure-gossip --join 10.0.0.1 --ask-nodes=false
+h1$ epmesh start --key-file mesh.pem --host-name h1,h2
+h2$ epmesh start --key-file mesh.pem --join 10.0.0.1 --ask-nodes=false
 h2$ PLACE=h2 erl -sname app@h2
 h1$ epmesh names
 app@h2 10.213.77.2:…
@@ -111,9 +111,11 @@ a> rpc:call(app@h2, os, getenv, ["PLACE"]).
 
     private static Hosts start() throws Exception {
         Hosts hosts = Hosts.start(2);
-        hosts.forgetNames();
         Workplace.of(hosts.host(1)).installClient();
         Workplace.of(hosts.host(2)).installClient();
+        new RecipeRun(hosts)
+                .follow(Recipe.parse("```\nh1$ epmesh keys new mesh.pem && scp mesh.pem h2:\n```"));
+        hosts.forgetNames();
         return hosts;
     }
 }
