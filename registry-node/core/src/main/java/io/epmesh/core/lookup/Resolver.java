@@ -84,14 +84,15 @@ public final class Resolver {
 
     /// Adds [NodeEntry#hostAddresses] to a registration if its name has several entries, or if its
     /// host part is not among the names of its peer's host. Loopback names and the mesh host do not
-    /// say where a node runs, so resolving them would decide nothing.
+    /// say where a node runs, so resolving them would decide nothing. A mapping's address decides.
     public NodeEntry withDoubt(NodeEntry entry, NameTable table) {
         String name = entry.node().host();
         Optional<PeerDescription> owner =
                 entry.peer()
                         .filter(_ -> !entry.node().hasLoopbackHost() && !meshHosts.contains(name))
                         .flatMap(it -> table.description(PeerId.parse(it)))
-                        .filter(it -> entry.conflicting() || !it.hosts().contains(name));
+                        .filter(it -> entry.conflicting() || !it.hosts().contains(name))
+                        .filter(_ -> !table.isMappedByAddress(entry));
         if (owner.isEmpty()) {
             return entry;
         }

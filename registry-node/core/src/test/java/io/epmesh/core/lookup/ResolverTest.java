@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -264,6 +265,26 @@ class ResolverTest {
                         it -> it.isLoopbackAddress() || it.equals(address("h1")),
                         _ -> true,
                         address("member")::equals));
+    }
+
+    @Test
+    void withDoubt_ofAnAlias_endsWithAMappingToTheNodesAddress() {
+        assertThat(withDoubt("p@pod").hostAddresses()).containsExactly("10.0.0.3");
+        NodeMapping explicit =
+                new NodeMapping(
+                        FullName.parse("p@pod"),
+                        new MappingValue(Optional.of("10.0.0.3"), 9043, false),
+                        "10.0.0.3",
+                        "h1",
+                        Optional.empty());
+        mesh.put(explicit.key(), explicit.encode());
+        assertThat(withDoubt("p@pod").hostAddresses()).isEmpty();
+    }
+
+    private NodeEntry withDoubt(String node) {
+        NameTable table = mesh.table(1);
+        return resolver(RelayMode.OFF)
+                .withDoubt(table.lookup(FullName.parse(node)).orElseThrow(), table);
     }
 
     private static InetAddress address(String name) {

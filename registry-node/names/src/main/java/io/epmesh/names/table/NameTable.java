@@ -245,6 +245,13 @@ public final class NameTable {
         return ranked(name).stream().filter(one -> !one.shadowed());
     }
 
+    /// {@return whether a mapping gives an address of this node explicitly}
+    public boolean isMappedByAddress(NodeEntry node) {
+        return mapping(ranked(node.node()))
+                .filter(it -> it.hasExplicitHost() && node.isReachableAt(it.address()))
+                .isPresent();
+    }
+
     /// {@return all registrations with exactly this name, including any that [#entries] omits}
     List<NodeEntry> registrations(FullName name) {
         return index.byName().getOrDefault(name, List.of()).stream()
