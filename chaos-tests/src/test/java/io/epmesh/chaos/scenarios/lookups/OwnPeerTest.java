@@ -61,7 +61,8 @@ final class OwnPeerTest {
     @CsvSource({"true, true", "false, true", "false, false"})
     void peerThatStartsAfterTheNode_getsTheNode(boolean startsEpmd, boolean takesOver)
             throws Exception {
-        ErlangNode node = node("a", "-start_epmd " + startsEpmd);
+        // h1 refuses the node, which would wait for its registration as long as the test does.
+        ErlangNode node = node("a", "-epmesh times '[{boot,100}]' -start_epmd " + startsEpmd);
         eventually().until(() -> h2.run("epmd", "-names").out().contains("name a "));
 
         Peer.start(h2, "join = %s\ntakeover = %s".formatted(h1.address(), takesOver)).awaitHttp();
