@@ -47,7 +47,7 @@ final class MemberRun {
             stage.connectHosts();
             MemberRun run = new MemberRun(scene, stage);
             ErlangNode a = run.startCluster();
-            String flags = "-kernel inet_dist_listen_min 9100 inet_dist_listen_max 9100";
+            String flags = "-kernel inet_dist_listen_min 4380 inet_dist_listen_max 4380";
             return run.play(a, flags + "\n-eval net_adm:ping(a@h1)", EnumSet.allOf(Use.class));
         }
     }

@@ -34,7 +34,7 @@ final class MemberScenesTest {
     @Test
     void releaseTools_withTheFlagsOfVersion070_findTheirNode() throws Exception {
         MemberScene debian = new MemberScene(MemberScene.Link.DIRECT, false, true, true);
-        String flags = "-start_epmd false\n-kernel erl_epmd_node_listen_port 9100";
+        String flags = "-start_epmd false\n-kernel erl_epmd_node_listen_port 4380";
         Set<Use> tools = EnumSet.of(Use.RELEASE_PING, Use.RELEASE_STOP);
 
         assertThat(MemberRun.withEpmesh(debian, flags, tools)).isEqualTo(tools);

@@ -86,7 +86,7 @@ final class StacksTest {
             startPeer(host);
         }
         for (int host = 1; host <= 3; host++) {
-            follow("h%d$ eval \"$(epmesh env)\"".formatted(host));
+            follow("h%d$ eval \"$(epmesh env --forward)\"".formatted(host));
             follow("h%1$d$ erl -sname n%1$d -connect_all false".formatted(host));
         }
         reachLastTarget(2);
