@@ -245,7 +245,8 @@ operatorToken_staysOnItsHost(Config) ->
     Hears = fun(Server, Host) ->
         {Pid, Port} = epmesh_world:call(Server, {epmesh_eavesdropper, start, []}),
         %% The node has another EPMD port, because the host's own peer would come first.
-        A = node(Config, 2, a, Stock ++ ["-pa", epmesh_world:ebin()], ?EPMD_PORT + 100, [
+        Flags = Stock ++ ["-erl_epmd_port", "0", "-pa", epmesh_world:ebin()],
+        A = node(Config, 2, a, Flags, ?EPMD_PORT + 100, [
             {"EPMESH_PEER", Host ++ ":" ++ integer_to_list(Port)} | Token
         ]),
         {error, _} = epmesh_world:call(A, Add),
