@@ -336,7 +336,7 @@ class HostsSelectionTest {
                         Set.of("h1"),
                         Set.of("old", "h1.old.test", "known"),
                         conf);
-        HostsSelection.Result last = HostsKeeper.State.of(file, resolved).selection();
+        HostsSelection.Result last = HostsSelection.Result.restored(file, resolved, Set.of());
         HostsSelection.Result result =
                 new HostsSelection(input, last, this::check, new MappedHosts(aliases, 1)).select();
         file = result.forwardFile();
