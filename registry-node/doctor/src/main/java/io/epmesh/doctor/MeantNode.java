@@ -24,16 +24,35 @@ record MeantNode(MeshKnowledge known, EpmdResolution ordinary, int epmdPort, Ins
                 listed.filter(it -> !it.hostAddresses().isEmpty()).stream()
                         .flatMap(_ -> ordinary.hosts().stream())
                         .min(Comparator.comparing(RouteProber::isIpv6));
-        if (resolved.isEmpty() || isAt(resolved.get(), listed.orElseThrow())) {
+        if (resolved.isEmpty()) {
             return listed;
         }
         InetAddress address = resolved.get();
+        Optional<NodeEntry> listedThere = listed.filter(it -> isAt(address, it));
         if (address.isLoopbackAddress()) {
-            return Optional.empty();
+            return listedThere;
         }
-        return all().filter(it -> isAt(address, it))
+        Stream<NodeEntry> losers = listed.orElseThrow().conflicting() ? all() : Stream.empty();
+        List<NodeEntry> there =
+                Stream.concat(
+                                listedThere.stream(),
+                                losers.filter(it -> !it.winner() && runsAt(address, it)))
+                        .toList();
+        // Several hosts list a floating address that has moved, so the epmd there decides.
+        Optional<InetSocketAddress> byEpmd =
+                there.size() > 1 ? ordinary.byEpmd(address) : Optional.empty();
+        return there.stream()
+                .filter(it -> byEpmd.filter(at -> at.getPort() != it.port()).isEmpty())
                 .findFirst()
                 .or(() -> listed.filter(it -> !hasAnotherNode(address, it)));
+    }
+
+    private boolean runsAt(InetAddress address, NodeEntry entry) {
+        return isAt(address, entry)
+                && (entry.state() == NodeEntry.State.UP
+                        || inspector
+                                .probePort(new InetSocketAddress(address, entry.port()))
+                                .isEmpty());
     }
 
     /// All entries of the name, including those that lose.

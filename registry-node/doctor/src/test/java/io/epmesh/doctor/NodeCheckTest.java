@@ -82,6 +82,27 @@ class NodeCheckTest {
     }
 
     @Test
+    void run_twoHostsListTheResolvedAddress_checksTheNodeThatItsEpmdHas() {
+        List<String> floating =
+                inspector.resolve("h2").stream().map(it -> it.getHostAddress()).toList();
+        NodeEntry former =
+                entry(9200, NodeEntry.State.UP)
+                        .at("192.0.2.1")
+                        .as(NodeEntry.EntryRank.WINNER)
+                        .inDoubt(floating);
+        NodeEntry present =
+                inspector
+                        .nodes
+                        .getOrDefault("b@h2", former)
+                        .as(NodeEntry.EntryRank.LOSER)
+                        .inDoubt(floating);
+        inspector.nodes.put("b@h2", former);
+        inspector.listed.put(Scope.MESH, List.of(former, present));
+
+        assertThat(results()).extracting(CheckResult::text).contains("b@h2 answers there");
+    }
+
+    @Test
     void run_onlyEntryLoses_namesIt() {
         NodeEntry copy = entry(9200, NodeEntry.State.UP).at("192.0.2.1");
         inspector.nodes.clear();
