@@ -187,7 +187,7 @@ hostAddresses_markAnEntryAsInDoubt_test() ->
 
 resolvedHost_isRead_test() ->
     ?assertEqual(
-        {answer, ?ANSWERED, {resolved_host, [{10, 8, 0, 2}]}},
+        {answer, ?ANSWERED, {resolved_host, [{10, 8, 0, 2}], false}},
         decoded("answer-resolved-host")
     ).
 

@@ -74,16 +74,18 @@ warn(Host) ->
 
 earlier(Host, Family) ->
     case epmesh_shared_state:host_addresses(Host, Family) of
-        undefined -> at_peer(Host);
+        undefined -> hd([It || {earlier, _} = It <- [at_peer(Host)]] ++ [silent]);
         Addresses -> {earlier, Addresses}
     end.
 
-%% The last answer that the peer has had, which it keeps through its restarts.
--spec at_peer(Host :: binary()) -> {earlier, addresses()} | silent.
+%% The last answer that the peer has had, which it keeps through its restarts. `required` means
+%% that it has had none, and that its host is in a second network with Host.
+-spec at_peer(Host :: binary()) -> {earlier, addresses()} | required | silent.
 at_peer(Host) ->
     IsUp = epmesh_shared_state:outage() =:= undefined,
     case IsUp andalso epmesh_session:request({resolved_host, Host}, ms(current_port)) of
-        {ok, {resolved_host, Addresses}} when is_list(Addresses) -> {earlier, Addresses};
+        {ok, {resolved_host, Addresses, _}} when is_list(Addresses) -> {earlier, Addresses};
+        {ok, {resolved_host, undefined, true}} -> required;
         _NoAnswer -> silent
     end.
 

@@ -32,17 +32,21 @@ by_name(#{node := Node, peer := Peer, address := Listed, other_addresses := All}
             {ok, Listed};
         Usable ->
             [_Name, Host] = binary:split(Node, <<"@">>),
-            %% Callers on other hosts than the peer's have other resolvers.
-            AtPeer = [It || IsLocal, {earlier, It} <- [epmesh_host_name:at_peer(Host)]],
-            among(Host, Listed, Usable, Family, AtPeer)
+            %% A container has another resolver than its peer, and cannot see its host's networks.
+            {AtPeer, Patience} =
+                case {epmesh_host_name:at_peer(Host), IsLocal} of
+                    {{earlier, Addresses}, true} -> {[Addresses], patience(Listed, Usable)};
+                    {required, false} -> {[], required};
+                    _ -> {[], patience(Listed, Usable)}
+                end,
+            among(Host, Listed, Usable, Family, AtPeer, Patience)
     end;
 by_name(#{address := Listed}, _Family) ->
     {ok, Listed}.
 
-among(Host, Listed, Others, Family, AtPeer) ->
+among(Host, Listed, Others, Family, AtPeer, Patience) ->
     Own = [It || [_ | _] = It <- [epmesh_shared_state:host_addresses(Host, Family)]],
     Kept = kept(Own ++ AtPeer, Listed, Others, Family),
-    Patience = patience(Listed, Others),
     IsInDoubt = Patience =:= required orelse AtPeer =:= [] orelse Kept =/= Listed,
     case IsInDoubt andalso epmesh_host_name:resolve(Host, Family, [Listed | Others], Patience) of
         {ok, Resolved} ->

@@ -198,7 +198,7 @@
     | {knows_mesh, boolean()}
     | {reserved, boolean()}
     | {leads_here, boolean()}
-    | {resolved_host, [inet:ip_address()] | undefined}
+    | {resolved_host, [inet:ip_address()] | undefined, IsRequired :: boolean()}
     | {found, node_record() | undefined}
     | {part, More :: boolean(), [node_record()] | [peer()] | [mapping()] | [row()]}
     | {part, More :: boolean(), [epmesh_cable_codec:outcome()]}
@@ -406,8 +406,8 @@ answer(17, Body) ->
     {leads_here, LeadsHere};
 answer(21, Body) ->
     {Addresses, B1} = optional_field(Body, fun addresses/1),
-    {_Unused, _} = epmesh_fields:u8(B1),
-    {resolved_host, Addresses};
+    {Required, _} = epmesh_fields:u8(B1),
+    {resolved_host, Addresses, Required =:= 1};
 answer(32, Body) ->
     {Kind, B1} = choice(Body, [changes, snapshot]),
     {More, B2} = bool(B1),

@@ -80,7 +80,7 @@ public final class OwnAddresses {
 
     /// The address from which this host connects to another one; empty if there is no route.
     /// Nothing is sent: connecting a datagram socket only selects the address.
-    static Optional<InetAddress> sourceTo(InetAddress remote) {
+    public static Optional<InetAddress> sourceTo(InetAddress remote) {
         try (DatagramChannel channel = DatagramChannel.open()) {
             channel.connect(new InetSocketAddress(remote, DISCARD_PORT));
             return Optional.of(((InetSocketAddress) channel.getLocalAddress()).getAddress())

@@ -10,6 +10,13 @@ import java.util.Optional;
 /// @param addresses absent if the resolver has never answered, and an empty list if it has denied
 ///   the name or refused the query. An address of a host with several networks stays until the name
 ///   resolves to another of its addresses, or the host loses it
-public record ResolvedHost(Optional<List<InetAddress>> addresses) {
+/// @param isRequired whether a caller must not dial without an answer, because the peer's host is
+///   in a second network with that host. A container cannot see that itself
+public record ResolvedHost(Optional<List<InetAddress>> addresses, boolean isRequired) {
     public static final ResolvedHost UNKNOWN = new ResolvedHost(Optional.empty());
+
+    /// An answer that no caller has to wait for.
+    public ResolvedHost(Optional<List<InetAddress>> addresses) {
+        this(addresses, false);
+    }
 }

@@ -103,19 +103,18 @@ public final class NameCalls {
         out.optional(
                         host.addresses(),
                         (fields, all) -> fields.list(all, (f, it) -> f.string(it.getHostAddress())))
-                // COMPAT(0.10.0): its clients expect the resolver's state, for which 0 is
-                // "untried".
-                .u8(0);
+                .bool(host.isRequired());
     }
 
     private static ResolvedHost readResolved(FieldReader in) {
         Optional<List<String>> literals =
                 in.optional(
                         "addresses", fields -> fields.list("addresses", f -> f.string("address")));
-        int _ = in.u8("unused");
         return new ResolvedHost(
                 literals.map(all ->
-                        all.stream().flatMap(it -> Addresses.parseRemote(it).stream()).toList()));
+                        all.stream().flatMap(it -> Addresses.parseRemote(it).stream()).toList()),
+                // COMPAT(0.10.0): it sends 2 while its resolver fails.
+                in.u8("required") == 1);
     }
 
     private static void write(FieldWriter out, NameUpdate update) {

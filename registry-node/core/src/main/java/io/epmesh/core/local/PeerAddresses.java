@@ -1,10 +1,12 @@
 package io.epmesh.core.local;
 
 import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.table.NameTable;
 import java.net.InetAddress;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -48,6 +50,19 @@ public final class PeerAddresses {
         Stream<String> others =
                 Stream.concat(peer.addresses().stream(), peer.otherAddresses().stream());
         return Stream.concat(of(peer).stream(), others.flatMap(it -> Addresses.parse(it).stream()));
+    }
+
+    /// Whether this host reaches another peer's host in a second network, which it does from
+    /// another source address. An address that both have, as that of `docker0`, does not count.
+    public static boolean sharesSecondNetwork(PeerDescription peer) {
+        Optional<InetAddress> listed = Addresses.parse(peer.advertise().getFirst());
+        Optional<InetAddress> usual = listed.flatMap(OwnAddresses::sourceTo);
+        return !usual.equals(listed)
+                && peer.otherAddresses().stream()
+                        .flatMap(it -> Addresses.parse(it).stream())
+                        .filter(it -> listed.filter(it.getClass()::isInstance).isPresent())
+                        .map(it -> OwnAddresses.sourceTo(it).filter(source -> !source.equals(it)))
+                        .anyMatch(source -> source.isPresent() && !source.equals(usual));
     }
 
     /// The addresses of one peer's host.

@@ -1,8 +1,12 @@
 package io.epmesh.core.lookup;
 
+import io.epmesh.core.local.PeerAddresses;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.ResolvedHost;
+import io.epmesh.names.table.NameTable;
+import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -22,9 +26,15 @@ public final class ResolvedHosts {
 
     /// The last answer for a name that a node is about to dial. The name is then resolved again, so
     /// that the peer knows the network that the node has used, even if the name server ends.
-    public ResolvedHost forConnection(String host) {
+    public ResolvedHost forConnection(String host, NameTable table) {
         resolveAgain.accept(host);
-        return source.apply(host);
+        Optional<List<InetAddress>> last = source.apply(host).addresses();
+        return new ResolvedHost(
+                last,
+                last.isEmpty()
+                        && table.peerHosts().withName(host).stream()
+                                .flatMap(it -> table.description(it.peer()).stream())
+                                .anyMatch(PeerAddresses::sharesSecondNetwork));
     }
 
     /// The address that callers on this host dial for a node; see [NodeEntry#addressFor].

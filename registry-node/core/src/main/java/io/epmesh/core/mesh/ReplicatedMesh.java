@@ -191,7 +191,7 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public ResolvedHost resolvedHost(String host) {
-        return resolver.resolvedHosts().forConnection(host);
+        return resolver.resolvedHosts().forConnection(host, table());
     }
 
     @Override
