@@ -21,8 +21,9 @@ final class FailoverTest {
                             Recipe.parse(
 """
 ```
+h1$ epmesh start --key-file mesh.pem --join 10.0.0.2
+h2$ epmesh start --key-file mesh.pem --join 10.0.0.1
 h1$ ip address add 10.213.77.100/24 dev eth0
-h1$ epmesh start --key-file mesh.pem
 h1$ PLACE=h1 erl -sname app@vip
 h1$ epmesh names
 app@vip …
@@ -30,7 +31,6 @@ h1$ cat data/addresses || true
 10.213.77.100
 h1$ ip address delete 10.213.77.100/24 dev eth0
 h2$ ip address add 10.213.77.100/24 dev eth0
-h2$ epmesh start --key-file mesh.pem --join 10.0.0.1
 h2$ PLACE=h2 erl -sname app@vip
 h1$ epmesh names
 app@vip 10.213.77.2:…loses a conflict
