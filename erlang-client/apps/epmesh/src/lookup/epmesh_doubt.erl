@@ -45,10 +45,14 @@ by_address(Address, #{address := Listed} = Entry) ->
         {IsAt, false} -> among([listed || IsAt] ++ others_at(Address, Entry), Address, Entry)
     end.
 
-%% Many hosts have the same loopback and bridge addresses, so those stand only for this host.
+%% Many hosts have the same loopback and bridge addresses, so those stand only for this host. It
+%% also knows at once that it has lost an address, which its peer still lists.
 is_at(Address, #{peer := Peer, address := Listed} = Entry) ->
     IsAtOwnPeer = Peer =:= epmesh_shared_state:peer_id(),
+    IsOtherOfOwnPeer =
+        IsAtOwnPeer andalso lists:member(Address, maps:get(other_addresses, Entry, [])),
     case {epmesh_this_host:is_own_address(Address), epmesh_situation:peer()} of
+        {false, local} when IsOtherOfOwnPeer -> false;
         {false, _} -> lists:member(Address, maps:get(host_addresses, Entry, [Listed]));
         {true, local} -> IsAtOwnPeer orelse epmesh_this_host:is_own_address(Listed);
         {true, _} -> IsAtOwnPeer andalso epmesh_this_host:is_own_address(Listed)

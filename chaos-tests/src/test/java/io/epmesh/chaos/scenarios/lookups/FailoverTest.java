@@ -1,5 +1,6 @@
 package io.epmesh.chaos.scenarios.lookups;
 
+import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Workplace;
 import io.epmesh.chaos.manual.Recipe;
@@ -15,7 +16,9 @@ final class FailoverTest {
     @Test
     void floatingAddress_leadsToTheHostThatHasIt() throws Exception {
         try (Hosts hosts = start()) {
-            hosts.write(hosts.host(1), "hosts", "127.0.0.1 localhost\n10.213.77.100 vip\n");
+            for (Host host : hosts.all()) {
+                hosts.write(host, "hosts", "127.0.0.1 localhost\n10.213.77.100 vip\n");
+            }
             new RecipeRun(hosts)
                     .follow(
                             Recipe.parse(
@@ -36,6 +39,12 @@ h1$ epmesh names
 app@vip 10.213.77.2:…loses a conflict
 h1$ erl -sname a@h1 -hidden -epmd_module epmesh_epmd
 a> rpc:call(app@vip, os, getenv, ["PLACE"]).
+"h2"
+h3$ epmesh start --key-file mesh.pem --join 10.0.0.1
+h3$ erl -sname c@h3 -hidden -epmd_module epmesh_epmd
+c> [It || {ok, #{conflicting := It}} <- [epmesh:lookup(app@vip)]].
+[true]
+c> rpc:call(app@vip, os, getenv, ["PLACE"]).
 "h2"
 ```
 """));
@@ -112,11 +121,10 @@ a> rpc:call(app@h2, os, getenv, ["PLACE"]).
     }
 
     private static Hosts start() throws Exception {
-        Hosts hosts = Hosts.start(2);
+        Hosts hosts = Hosts.start(3);
         Workplace.of(hosts.host(1)).installClient();
-        Workplace.of(hosts.host(2)).installClient();
-        new RecipeRun(hosts)
-                .follow(Recipe.parse("```\nh1$ epmesh keys new mesh.pem && scp mesh.pem h2:\n```"));
+        String keys = "h1$ epmesh keys new mesh.pem && scp mesh.pem h2: && scp mesh.pem h3:";
+        new RecipeRun(hosts).follow(Recipe.parse("```\n" + keys + "\n```"));
         hosts.forgetNames();
         return hosts;
     }

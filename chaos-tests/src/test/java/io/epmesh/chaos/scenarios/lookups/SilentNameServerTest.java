@@ -31,8 +31,8 @@ h1$ epmesh start --key-file mesh.pem --gossip-address 10.0.0.1 --mesh-read-allow
 h2$ epmesh start --key-file mesh.pem --join 10.0.0.1
 h2$ erl -sname db@h2
 h3$ EPMESH_PEER=10.0.0.1 erl -sname a@h3 -hidden -epmd_module epmesh_epmd
-a> maps:get(other_addresses, element(2, epmesh:lookup(db@h2)), none).
-[{10,101,0,2}]
+a> [It || {ok, #{other_addresses := It}} <- [epmesh:lookup(db@h2)]].
+[[{10,101,0,2}]]
 a> net_adm:ping(db@h2).
 pang
 ```
