@@ -79,6 +79,7 @@ final class FullDiskTest {
                 "hosts",
                 "hosts-client",
                 "hosts-forward",
+                "hosts-system",
                 "inetrc",
                 "inetrc-forward",
                 "certificates",
@@ -128,7 +129,8 @@ final class FullDiskTest {
 
         Peer.start(hosts.host(2), "join = " + host.address()).awaitHttp();
 
-        awaitUnwritten("hosts", "hosts-client", "hosts-forward", "members", "peers");
+        awaitUnwritten(
+                "hosts", "hosts-client", "hosts-forward", "hosts-system", "members", "peers");
 
         Files.delete(data.resolve("filler"));
 
