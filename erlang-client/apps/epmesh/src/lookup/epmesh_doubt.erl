@@ -45,8 +45,8 @@ by_address(Address, #{address := Listed} = Entry) ->
         {IsAt, false} -> among([listed || IsAt] ++ others_at(Address, Entry), Address, Entry)
     end.
 
-%% Many hosts have the same loopback and bridge addresses, so those stand only for this host. It
-%% also knows at once that it has lost an address, which its peer still lists.
+%% Many hosts have the same loopback and bridge addresses, so those stand only for this host. A
+%% peer still lists the addresses that its host has lost, so the local peer's list does not count.
 is_at(Address, #{peer := Peer, address := Listed} = Entry) ->
     IsAtOwnPeer = Peer =:= epmesh_shared_state:peer_id(),
     IsOtherOfOwnPeer =

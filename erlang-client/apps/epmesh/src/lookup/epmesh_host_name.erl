@@ -74,8 +74,13 @@ warn(Host) ->
 
 earlier(Host, Family) ->
     case epmesh_shared_state:host_addresses(Host, Family) of
-        undefined -> hd([It || {earlier, _} = It <- [at_peer(Host)]] ++ [silent]);
-        Addresses -> {earlier, Addresses}
+        undefined ->
+            case at_peer(Host) of
+                required -> silent;
+                AtPeer -> AtPeer
+            end;
+        Addresses ->
+            {earlier, Addresses}
     end.
 
 %% The last answer that the peer has had, which it keeps through its restarts. `required` means

@@ -83,19 +83,14 @@ class NodeCheckTest {
 
     @Test
     void run_twoHostsListTheResolvedAddress_checksTheNodeThatItsEpmdHas() {
-        List<String> floating =
-                inspector.resolve("h2").stream().map(it -> it.getHostAddress()).toList();
+        List<String> floating = List.of("192.0.2.2");
         NodeEntry former =
                 entry(9200, NodeEntry.State.UP)
                         .at("192.0.2.1")
                         .as(NodeEntry.EntryRank.WINNER)
                         .inDoubt(floating);
         NodeEntry present =
-                inspector
-                        .nodes
-                        .getOrDefault("b@h2", former)
-                        .as(NodeEntry.EntryRank.LOSER)
-                        .inDoubt(floating);
+                entry(9100, NodeEntry.State.UP).as(NodeEntry.EntryRank.LOSER).inDoubt(floating);
         inspector.nodes.put("b@h2", former);
         inspector.listed.put(Scope.MESH, List.of(former, present));
 
