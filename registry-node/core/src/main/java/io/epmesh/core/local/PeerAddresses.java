@@ -53,8 +53,8 @@ public final class PeerAddresses {
     }
 
     /// Whether this host reaches another peer's host in a second network, which it does from
-    /// another source address. An address that both have, as that of `docker0`, does not count.
-    /// The client's `epmesh_network` has the same rule, for callers that can see the routes.
+    /// another source address. An address that both have, as that of `docker0`, does not count. The
+    /// client's `epmesh_network` has the same rule, for callers that can see the routes.
     public static boolean sharesSecondNetwork(PeerDescription peer) {
         Optional<InetAddress> listed = Addresses.parse(peer.advertise().getFirst());
         Optional<InetAddress> usual = listed.flatMap(OwnAddresses::sourceTo);
