@@ -76,17 +76,12 @@
                 <data>
                   <type>archive</type>
                   <src>${package.directory}/${package.name}.tar.gz</src>
-                  <excludes>*/share/**, */service/systemd/**, */service/*install, */service/epmesh.*</excludes>
+                  <excludes>*/share/**, */service/systemd/**, */service/*install, */service/epmesh.sysusers</excludes>
                   <mapper>
                     <type>perm</type>
                     <strip>1</strip>
                     <prefix>/usr/lib/epmesh</prefix>
                   </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>service/epmesh.conf</src>
-                  <dst>/etc/epmesh.conf</dst>
                 </data>
                 <data>
                   <type>file</type>

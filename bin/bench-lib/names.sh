@@ -46,7 +46,10 @@ once() {
 
 command_line() { once "\`epmesh $*\`" "$epmesh" "$@"; }
 
-resource() { once "\`$1 $2\`" curl -sSf -H 'X-Epmesh: 1' -X "$1" "$http$2" "${@:3}"; }
+resource() {
+    once "\`$1 $2\`" curl -sSf -H 'X-Epmesh: 1' -H "Authorization: Bearer $(<"$work/data/operator")" \
+        -X "$1" "$http$2" "${@:3}"
+}
 
 # The first call of a VM also opens its session, and the first DNS query builds the peer's index.
 # shellcheck disable=SC2016 # the backticks are Markdown

@@ -3,7 +3,7 @@
 # docs/internals/decisions/0007-compilers.md says what each step gains.
 
 # launch JAVA LIB ARCHIVES JAR ARGUMENT...: becomes the program. LIB is the directory of this file,
-# ARCHIVES that of the class archives. launch_operator may name the default file of the token.
+# ARCHIVES that of the class archives.
 launch() {
     # The programs that these commands start must not get the mesh's key.
     case ${5:-} in demo | run) unset EPMESH_KEY ;; esac
@@ -218,7 +218,6 @@ launch_program() {
     # It starts its peers and commands with this function.
     demo) set -- "-Depmesh.lib=$launch_lib" "-Depmesh.archives=$launch_archives" "$@" ;;
     esac
-    [ -z "${launch_operator:-}" ] || set -- "-Depmesh.operator=$launch_operator" "$@"
     [ -z "${launch_config:-}" ] || set -- "-Depmesh.config=$launch_config" "$@"
     [ -z "${launch_launcher:-}" ] || set -- "-Depmesh.launcher=$launch_launcher" "$@"
     [ ! -r "$launch_archive" ] || set -- "-XX:SharedArchiveFile=$launch_archive" "$@"

@@ -33,9 +33,11 @@ state() {
     fi
 }
 
-# Settings that only a new installation gets. They are not in the conffile, which an upgrade would
-# replace if it is unchanged, or else ask about.
-defaults() {
+# Copies the template $1 if there is no configuration. It is no conffile, so dpkg never asks about
+# it. The settings that only a new installation gets are in a second file, which stays in effect if
+# the operator brings a whole configuration.
+configure() {
+    [ -e /etc/epmesh.conf ] || [ -L /etc/epmesh.conf ] || install -m 644 "$1" /etc/epmesh.conf
     [ -z "$previous_version" ] && [ ! -e /etc/epmesh.conf.defaults ] || return 0
     cat >/etc/epmesh.conf.defaults.new <<END
 # Written when epmesh was first installed. A key in /etc/epmesh.conf takes precedence.
@@ -135,8 +137,7 @@ stop_alone() { systemctl --job-mode=ignore-dependencies stop "$1" || :; }
 # Without this the other peers would list the host as orphaned for a day. Only the configuration
 # says which peer and which token: the caller's variables may name others.
 leave() {
-    env -i PATH="$PATH" EPMESH_OPERATOR_FILE= \
-        "$peer" leave --config /etc/epmesh.conf >/dev/null ||
+    env -i PATH="$PATH" "$peer" leave --config /etc/epmesh.conf >/dev/null ||
         echo "epmesh: could not leave the mesh. If there are other hosts, run" \
             "'epmesh forget $(uname -n)' on one of them." >&2
 }

@@ -371,6 +371,7 @@ remedy(new_peer) -> history;
 remedy({not_allowed, <<"not allowed without the operator's token", _/bits>>}) -> token;
 remedy({not_allowed, <<"not allowed from another host", _/bits>>}) -> token;
 remedy({not_allowed, _}) -> permission;
+remedy({version, _}) -> mapping;
 remedy({operator_file, _, _}) -> file;
 remedy({Code, _}) when Code =:= refused; Code =:= bad_argument -> mapping;
 remedy(_) -> peer.
@@ -387,8 +388,8 @@ advice(history, _Reason, Command) ->
     ];
 advice(token, _Reason, Command) ->
     [
-        "the peer takes changes only from its operator. On the peer's host, give the node the ",
-        ["token's file in EPMESH_OPERATOR_FILE, or run ", Command, "."]
+        "the peer takes changes only from its operator. On the peer's host, let the node read the ",
+        ["peer's token, or name a copy in EPMESH_OPERATOR_FILE, or run ", Command, "."]
     ];
 advice(file, {_, File, Reason}, _Command) ->
     io_lib:format(

@@ -308,7 +308,10 @@ withoutToken_mappingsApplyOnlyLocally(Config) ->
     ok = file:change_mode(Token, 8#600),
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(Dir, Port, ["--gossip-port", "0", "--operator-file", Token], []),
-    Operator = start(Config, Port, op, epmesh_epmd, [{"EPMESH_OPERATOR_FILE", Token}]),
+    %% The node A does not find the token in the file that the peer names.
+    Moved = Token ++ ".moved",
+    ok = file:rename(Token, Moved),
+    Operator = start(Config, Port, op, epmesh_epmd, [{"EPMESH_OPERATOR_FILE", Moved}]),
     A = start(Config, Port, a, epmdless_client, []),
     [ok = mesh(Operator, add_node, [Node, 8001]) || Node <- [old@localhost, gone@localhost]],
     await_port(A, "gone", 8001),
@@ -328,7 +331,7 @@ withoutToken_mappingsApplyOnlyLocally(Config) ->
 
     true = epmesh_world:call(A, {os, putenv, ["EPMESH_OPERATOR_FILE", Copy]}),
     logged_once(A, "mapping of y@localhost holds only on this node: the operator token cannot"),
-    ok = file:rename(Token, Copy),
+    ok = file:rename(Moved, Copy),
     lists_ports(Operator, [{"old", 8002}, {"y", 8002}]),
     logged_once(A, "or run 'epmesh add-node y@localhost 8002'").
 

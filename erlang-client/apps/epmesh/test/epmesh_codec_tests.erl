@@ -78,10 +78,24 @@ registerAgain_carriesCreationAndSecret_test() ->
 
 hello_hasTheGoldenFields_test() ->
     %% The golden hello offers versions 1 to 3, and has features.
-    <<Length:16, 77, 1:16, 3:16, Node:6/binary, Token:8/binary, 5:32>> = golden("hello"),
+    <<Length:16, 77, 1:16, 3:16, Node:6/binary, 6:16, "secret", 5:32>> = golden("hello"),
     ?assertEqual(
-        <<Length:16, 77, 1:16, 1:16, Node/binary, Token/binary, 18:32>>,
-        epmesh_codec:hello(<<"a@h1">>, <<"secret">>)
+        <<(Length - 6):16, 77, 1:16, 1:16, Node/binary, 0:16, 18:32>>,
+        epmesh_codec:hello(<<"a@h1">>, loopback)
+    ).
+
+tokenRequests_areGolden_test() ->
+    ?assertEqual(golden("request-challenge"), epmesh_codec:request(?NUMBER, challenge)),
+    ?assertEqual(golden("request-prove"), epmesh_codec:request(?NUMBER, {prove, <<"ab">>})),
+    ?assertMatch({answer, _, {challenge, <<"/t">>, <<"n">>, <<"ab">>}}, decoded("answer-challenge")).
+
+%% The peer's tests have the same values.
+tokenProofs_haveTheKnownValues_test() ->
+    Client = {{127, 0, 0, 1}, 50000},
+    Peer = {{0, 0, 0, 0, 0, 0, 0, 1}, 4369},
+    ?assertEqual(
+        [<<"d2d17f90ecbd0fb8bd4f11d0846ac190">>, <<"632c5e6e4fb70b6c2cefa38b4e1ff744">>],
+        [epmesh_operator:proof(S, <<"0123456789abcdef">>, <<"nonce">>, Client, Peer) || S <- "PC"]
     ).
 
 warning_isRead_test() ->

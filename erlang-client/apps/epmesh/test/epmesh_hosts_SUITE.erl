@@ -20,7 +20,7 @@ all() ->
         container_registersWithThePeerOfItsHost,
         container_thatMayNotRegister_isToldWhy,
         container_listeningOnLoopback_isToldWhy,
-        operatorToken_staysOnItsHost,
+        operatorToken_isNotInTheHello,
         autoConnect_tlsNodesNamedByAddress_connect,
         mixRelease_systemsElixir_formsACluster,
         mixRelease_newestElixir_formsACluster
@@ -235,7 +235,7 @@ container_listeningOnLoopback_isToldWhy(Config) ->
     Remedy = <<"Remove inet_dist_use_interface">>,
     epmesh_world:until(fun() -> length(binary:matches(epmesh_world:log(C), Remedy)) =:= 1 end).
 
-operatorToken_staysOnItsHost(Config) ->
+operatorToken_isNotInTheHello(Config) ->
     File = filename:join(?config(dir, Config), "operator"),
     ok = file:write_file(File, "0123456789abcdef\n"),
     Stock = ["-start_epmd", "false", "-pa", epmesh_world:tests()],
@@ -253,12 +253,12 @@ operatorToken_staysOnItsHost(Config) ->
         epmesh_world:stop(A),
         epmesh_world:call(Server, {epmesh_eavesdropper, heard, [Pid]})
     end,
+    Name = epmesh_fields:string(list_to_binary("a@" ++ host(2))),
+    Hello = fun(Features) -> <<77, 1:16, 1:16, Name/binary, 0:16, Features:32>> end,
     %% The hello ends with its features, of which 8 says that the client did not dial loopback.
-    ?assertEqual(<<77, 1:16, 1:16, 0:16, 0:16, (18 + 8):32>>, Hears(Elsewhere, address(1))),
+    ?assertEqual(Hello(18 + 8), Hears(Elsewhere, address(1))),
     Here = node(Config, 2, here, Stock, ?EPMD_PORT, []),
-    WithToken = <<77, 1:16, 1:16, 0:16, 16:16, "0123456789abcdef">>,
-    ?assertEqual(<<WithToken/binary, 18:32>>, Hears(Here, "127.0.0.1")),
-    ?assertEqual(<<WithToken/binary, (18 + 8):32>>, Hears(Here, address(2))).
+    ?assertEqual(Hello(18), Hears(Here, "127.0.0.1")).
 
 %% b does not use the client, so its peer assumes the name b@nowhere2, and a must guess the real
 %% one.

@@ -180,9 +180,11 @@ writes_needTheTokenOfTheOperator(Config) ->
     A = Start(a, #{}),
     Denied = fun(Output) ->
         {error, {not_allowed, Text}} = Output,
-        {error, {not_allowed, hd(binary:split(Text, <<". ">>))}}
+        {error, {not_allowed, hd(binary:split(Text, <<", ">>))}}
     end,
+    ok = file:rename(Token, Token ++ ".away"),
     ?assertEqual(NotAllowed, Denied(epmesh_world:call(A, Add))),
+    ok = file:rename(Token ++ ".away", Token),
     ?assertEqual(NotAllowed, Denied(Set(A, Write("wrong", "fedcba9876543210")))),
     Nowhere = filename:join(Dir, "nowhere"),
     ?assertEqual({error, {operator_file, Nowhere, enoent}}, Set(A, Nowhere)),
@@ -194,6 +196,7 @@ writes_needTheTokenOfTheOperator(Config) ->
         [#{node := <<"x@localhost">>, port := 8002}], epmesh_world:call(A, {epmesh, list_nodes, []})
     ),
 
+    ?assertEqual(ok, epmesh_world:call(Start(without_setting, #{}), Add)),
     B = Start(b, #{env => [{"EPMESH_OPERATOR_FILE", Token}]}),
     ?assertEqual(ok, epmesh_world:call(B, {epmesh, remove_node, ['x@localhost']})),
     ?assertEqual([], epmesh_world:call(A, {epmesh, list_nodes, []})),

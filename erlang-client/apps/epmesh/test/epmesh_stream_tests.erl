@@ -70,7 +70,7 @@ chunks_byteByByte_endAtTheNotice_test() ->
 
 hmac_equalsThatOfCrypto_test() ->
     {ok, {Key, Message}} = epmesh_stream_auth:new_key(),
-    ?assertEqual(crypto:mac(hmac, md5, Key, Message), epmesh_stream_auth:hmac(Key, Message)).
+    ?assertEqual(crypto:mac(hmac, md5, Key, Message), epmesh_hmac:md5(Key, Message)).
 
 first_failure() ->
     first_failure(1).

@@ -1,28 +1,32 @@
 %% Sends one request to the peer over a separate connection, and waits for the answer. Used for
-%% requests with a token, for connections to nodes, and in VMs without a session, which are not
+%% writes, for connections to nodes, and in VMs without a session, which are not
 %% nodes, or not yet. A timeout grows if the peer announces a delay, which it does on slow links.
 -module(epmesh_exchange).
 
--export([ask/3, ask_with_lag/3, ask_as_node/2, ask_over/3, ask_at/4]).
+-export([ask/2, ask_with_lag/3, ask_as_node/2, ask_over/3, ask_at/4]).
 -export([hold/3, connect/2, stream/4]).
 
--export_type([check/0]).
+-export_type([check/0, prepare/0]).
 
 -import(epmesh_times, [ms/1]).
 
 %% Inspects the peer's first frame (the welcome), and decides whether to send the request.
 -type check() :: fun((epmesh_codec:welcome()) -> ok | {error, epmesh_session:failure()}).
 
--spec ask(Token :: binary(), epmesh_codec:request(), Timeout :: pos_integer()) ->
-    {ok, term()} | {error, epmesh_session:failure()}.
-ask(Token, Request, Timeout) ->
-    closed(exchange(<<>>, Token, Request, Timeout)).
+%% Sends further requests before the main one, through a function that returns their answers.
+-type prepare() :: fun((gen_tcp:socket(), fun((epmesh_codec:request()) -> result())) -> result()).
+-type result() :: {ok, term()} | {error, epmesh_session:failure()}.
 
-%% Like ask/3 without a token, but returns how stale the answer may be instead of logging a warning.
+-spec ask(epmesh_codec:request(), Timeout :: pos_integer()) ->
+    {ok, term()} | {error, epmesh_session:failure()}.
+ask(Request, Timeout) ->
+    closed(exchange(<<>>, Request, Timeout)).
+
+%% Like ask/2, but returns how stale the answer may be instead of logging a warning.
 -spec ask_with_lag(epmesh_codec:request(), check(), Timeout :: pos_integer()) ->
     {ok, term(), epmesh_codec:lag()} | {error, epmesh_session:failure()}.
 ask_with_lag(Request, Check, Timeout) ->
-    case open(<<>>, <<>>, Request, Check, Timeout) of
+    case open(<<>>, Request, Check, Timeout) of
         {{ok, Socket, Answer, _Rest}, Warnings} ->
             ok = gen_tcp:close(Socket),
             Lags = [Lag || {warning, _, Lag} <- Warnings],
@@ -36,7 +40,7 @@ ask_with_lag(Request, Check, Timeout) ->
 -spec ask_as_node(epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 ask_as_node(Request, Timeout) ->
-    closed(exchange(epmesh_self:name(), <<>>, Request, Timeout)).
+    closed(exchange(epmesh_self:name(), Request, Timeout)).
 
 closed({ok, Socket, Answer, _Rest}) ->
     ok = gen_tcp:close(Socket),
@@ -52,7 +56,7 @@ ask_over(Socket, Request, Timeout) ->
 
 ask_over(Socket, Request, Check, Timeout) ->
     Deadline = erlang:monotonic_time(millisecond) + Timeout,
-    case greet(Socket, epmesh_self:name(), <<>>, Deadline) of
+    case greet(Socket, epmesh_self:name(), Deadline) of
         {ok, Welcome, Received} ->
             case ask_now(Check(Welcome), Socket, Request, Received, Deadline) of
                 {{ok, Answer, _Rest}, _Warnings} -> {ok, Answer};
@@ -75,21 +79,42 @@ ask_at(Peer, Request, Check, Timeout) ->
             Error
     end.
 
-%% Like ask/3, but the connection stays open, and belongs to the caller.
--spec hold(Token :: binary(), epmesh_codec:request(), Timeout :: pos_integer()) ->
+%% Like ask_as_node/2, but Prepare runs first, and the connection stays open for the caller.
+-spec hold(prepare(), epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, gen_tcp:socket(), term()} | {error, epmesh_session:failure()}.
-hold(Token, Request, Timeout) ->
-    case exchange(<<>>, Token, Request, Timeout) of
-        {ok, Socket, Answer, _Rest} -> {ok, Socket, Answer};
+hold(Prepare, Request, Timeout) ->
+    case first_welcome(epmesh_self:name(), Timeout) of
+        {ok, Socket, _Welcome, _Received, Deadline} ->
+            Ask = fun(One) -> ask_and_warn(Socket, One, Deadline) end,
+            Result =
+                case Prepare(Socket, Ask) of
+                    {ok, _} -> Ask(Request);
+                    Failed -> Failed
+                end,
+            held(Socket, Result);
+        Error ->
+            Error
+    end.
+
+%% The peer sends nothing but the answer, so no bytes are left over.
+ask_and_warn(Socket, Request, Deadline) ->
+    case warned(ask_now(ok, Socket, Request, <<>>, Deadline)) of
+        {ok, Answer, _Rest} -> {ok, Answer};
         Error -> Error
     end.
+
+held(Socket, {ok, Answer}) ->
+    {ok, Socket, Answer};
+held(Socket, Error) ->
+    ok = gen_tcp:close(Socket),
+    Error.
 
 %% Has the peer connect to a node. The caller gets a socket that leads there, and the bytes that
 %% were already read from it.
 -spec connect(Node :: binary(), Timeout :: pos_integer()) ->
     {ok, gen_tcp:socket(), Early :: binary()} | {error, epmesh_session:failure()}.
 connect(Node, Timeout) ->
-    case exchange(epmesh_self:name(), <<>>, {connect, Node}, Timeout) of
+    case exchange(epmesh_self:name(), {connect, Node}, Timeout) of
         {ok, Socket, _Done, Early} -> {ok, Socket, Early};
         Error -> Error
     end.
@@ -99,7 +124,7 @@ connect(Node, Timeout) ->
     {epmesh_codec:outcome(), gen_tcp:socket(), Early :: binary()}
     | {error, epmesh_session:failure()}.
 stream(Own, Node, Mode, Timeout) ->
-    case exchange(Own, <<>>, {connect, Node, Mode, ticket()}, Timeout) of
+    case exchange(Own, {connect, Node, Mode, ticket()}, Timeout) of
         {ok, Socket, {cable, Outcome}, Early} -> {Outcome, Socket, Early};
         {ok, Socket, _Done, Early} -> {plain, Socket, Early};
         Error -> Error
@@ -115,14 +140,16 @@ ticket() ->
 
 any_peer(_Welcome) -> ok.
 
-exchange(Own, Token, Request, Timeout) ->
-    {Result, Warnings} = open(Own, Token, Request, fun any_peer/1, Timeout),
+exchange(Own, Request, Timeout) ->
+    warned(open(Own, Request, fun any_peer/1, Timeout)).
+
+warned({Result, Warnings}) ->
     lists:foreach(fun({warning, Text, _Lag}) -> epmesh_answer:warn(Text) end, Warnings),
     Result.
 
 %% Returns the result and the peer's warnings. The socket stays open only if the request succeeds.
-open(Own, Token, Request, Check, Timeout) ->
-    case first_welcome(Own, Token, Timeout) of
+open(Own, Request, Check, Timeout) ->
+    case first_welcome(Own, Timeout) of
         {ok, Socket, Welcome, Received, Deadline} ->
             with_socket(Socket, ask_now(Check(Welcome), Socket, Request, Received, Deadline));
         Error ->
@@ -131,9 +158,9 @@ open(Own, Token, Request, Check, Timeout) ->
 
 %% Chooses a peer as the session does: this host's own, and otherwise the first listed one that
 %% welcomes this VM. Only that peer gets the request, so a write is never sent twice.
-first_welcome(Own, Token, Timeout) ->
+first_welcome(Own, Timeout) ->
     case epmesh_connector:peers() of
-        {ok, Peers} -> first_welcome(own_or_all(Peers), Own, Token, Timeout);
+        {ok, Peers} -> first_welcome(own_or_all(Peers), Own, Timeout);
         Malformed -> Malformed
     end.
 
@@ -147,12 +174,12 @@ own_or_all(Peers) ->
             Peers
     end.
 
-first_welcome([Last], Own, Token, Timeout) ->
-    welcome(Last, Own, Token, Timeout, Timeout);
-first_welcome([Peer | Others], Own, Token, Timeout) ->
-    case welcome(Peer, Own, Token, min(Timeout, ms(welcome)), Timeout) of
+first_welcome([Last], Own, Timeout) ->
+    welcome(Last, Own, Timeout, Timeout);
+first_welcome([Peer | Others], Own, Timeout) ->
+    case welcome(Peer, Own, min(Timeout, ms(welcome)), Timeout) of
         {error, _} = Error ->
-            case first_welcome(Others, Own, Token, Timeout) of
+            case first_welcome(Others, Own, Timeout) of
                 %% The earlier error may be a refusal, which says more.
                 {error, no_peer} -> Error;
                 Result -> Result
@@ -161,11 +188,11 @@ first_welcome([Peer | Others], Own, Token, Timeout) ->
             Welcomed
     end.
 
-welcome(Peer, Own, Token, WelcomeMs, Timeout) ->
+welcome(Peer, Own, WelcomeMs, Timeout) ->
     Began = erlang:monotonic_time(millisecond),
     case dial(Peer) of
         {ok, Socket} ->
-            case greet(Socket, Own, Token, Began + WelcomeMs) of
+            case greet(Socket, Own, Began + WelcomeMs) of
                 {ok, Welcome, Received} ->
                     {ok, Socket, Welcome, Received, Began + Timeout};
                 Error ->
@@ -191,13 +218,8 @@ with_socket(Socket, Failed) ->
     Failed.
 
 %% Sends the hello. Returns the welcome, and any bytes that followed it.
-greet(Socket, Own, Token, Deadline) ->
-    Shown =
-        case is_of_this_host(Socket) of
-            true -> Token;
-            false -> <<>>
-        end,
-    Hello = epmesh_codec:hello(Own, Shown, epmesh_connector:dialled(Socket)),
+greet(Socket, Own, Deadline) ->
+    Hello = epmesh_codec:hello(Own, epmesh_connector:dialled(Socket)),
     case send(Socket, Hello) of
         ok ->
             case frame(Socket, <<>>, Deadline) of
@@ -208,14 +230,6 @@ greet(Socket, Own, Token, Deadline) ->
             end;
         Error ->
             Error
-    end.
-
-%% The token is sent in clear text, so only a peer on this host may receive it.
-is_of_this_host(Socket) ->
-    case {inet:peername(Socket), inet:sockname(Socket)} of
-        {{ok, {{127, _, _, _}, _}}, _} -> true;
-        {{ok, {Address, _}}, {ok, {Address, _}}} -> true;
-        _ -> false
     end.
 
 ask_now({error, _} = Refusal, _Socket, _Request, _Received, _Deadline) ->

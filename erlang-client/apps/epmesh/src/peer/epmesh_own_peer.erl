@@ -35,7 +35,7 @@ probe(Port) ->
     Alive = <<$x, 0:16, $H, 0, 6:16, 5:16, (byte_size(Name)):16, Name/binary, 0:16>>,
     case ask(Port, [<<(byte_size(Alive)):16>>, Alive]) of
         {ok, <<_Tag, 0, _Creation/bits>>} -> other;
-        {ok, _Refusal} -> by_welcome(ask(Port, epmesh_codec:hello(<<>>, <<>>)));
+        {ok, _Refusal} -> by_welcome(ask(Port, epmesh_codec:hello(<<>>, loopback)));
         {error, _} -> unknown
     end.
 

@@ -72,7 +72,7 @@ start_link() ->
 -spec request(epmesh_codec:request(), pos_integer()) -> {ok, term()} | {error, failure()}.
 request(Request, Timeout) ->
     case whereis(epmesh_sup) of
-        undefined -> epmesh_exchange:ask(<<>>, Request, Timeout);
+        undefined -> epmesh_exchange:ask(Request, Timeout);
         _ -> call({request, Request, Timeout})
     end.
 
@@ -337,7 +337,7 @@ dial(#data{choice = Choice} = Data) ->
 
 greet(Socket, Data) ->
     _ = inet:setopts(Socket, [{active, once}]),
-    Hello = epmesh_codec:hello(epmesh_self:name(), <<>>, epmesh_connector:dialled(Socket)),
+    Hello = epmesh_codec:hello(epmesh_self:name(), epmesh_connector:dialled(Socket)),
     case gen_tcp:send(Socket, Hello) of
         ok -> wait(ms(welcome), no_welcome, {greeting, Socket}, Data);
         {error, Reason} -> fail(Reason, {greeting, Socket}, Data)

@@ -281,7 +281,7 @@ report(_, {mapped, {Address, Port}, _}, Node) ->
     logger:notice(
         "epmesh: the mapping of ~ts leads to port ~b of ~s, where the peer does not find this "
         "node, so auto_connect does not apply to it. Correct the mapping with "
-        "\"epmesh add-node\".",
+        "\"epmesh add-node --member\".",
         [Node, Port, inet:ntoa(Address)]
     );
 report(_, {refused, Code, Text}, _Node) ->
@@ -332,7 +332,7 @@ report_unreachable(Node) ->
 
 remedy(not_allowed) ->
     "Add this node's network to the peer's setting register-allow. A node with a fixed port needs "
-    "only a mapping from \"epmesh add-node\", if mesh-read-allow has \"mapped\", as by default.";
+    "only a mapping from \"epmesh add-node --member\".";
 remedy(_) ->
     "Run \"epmesh doctor\" at the peer.".
 

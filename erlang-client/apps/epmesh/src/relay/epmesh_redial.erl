@@ -78,7 +78,7 @@ notify(_Outcome, _Socket, _Early, _Key) ->
     failed.
 
 is_contested(Node) ->
-    case epmesh_exchange:ask(<<>>, {lookup, Node}, ms(ask)) of
+    case epmesh_exchange:ask({lookup, Node}, ms(ask)) of
         {ok, {_, _, Record}} -> map_get(conflicting, epmesh_entry_codec:node_info(Record));
         _ -> false
     end.

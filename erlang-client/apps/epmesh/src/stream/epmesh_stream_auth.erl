@@ -7,11 +7,10 @@
 %%           target   known:8 nonce:128 proof:128
 %%           caller   number:64 proof:128
 %%
-%% The proofs are HMAC-MD5, since a release may lack the application crypto. HMAC does not depend on
-%% collision resistance, which MD5 has lost.
+%% The proofs are those of epmesh_hmac.
 -module(epmesh_stream_auth).
 
--export([new_key/0, first/2, read_first/1, challenge/3, prove/3, verify/2, hmac/2]).
+-export([new_key/0, first/2, read_first/1, challenge/3, prove/3, verify/2]).
 
 -export_type([key/0, caller/0]).
 
@@ -78,7 +77,7 @@ challenge(Socket, Early, {Id, Secret}) ->
     case recv(Socket, 33, epmesh_chunks:read(Early, epmesh_chunks:new())) of
         {ok, <<Known, Theirs:16/binary, Proof:16/binary>>, Input} ->
             Nonces = iolist_to_binary([Own, Theirs]),
-            case Known =:= 1 andalso Proof =:= hmac(Secret, ["target", Nonces]) of
+            case Known =:= 1 andalso Proof =:= epmesh_hmac:md5(Secret, ["target", Nonces]) of
                 true -> {ok, Nonces, Input};
                 false -> unknown
             end;
@@ -90,7 +89,7 @@ challenge(Socket, Early, {Id, Secret}) ->
 %% accepted a cable with this Number or a higher one.
 -spec prove(key(), Nonces :: binary(), Number :: non_neg_integer()) -> iolist().
 prove({_Id, Secret}, Nonces, Number) ->
-    [<<Number:64>>, hmac(Secret, ["caller", Nonces, <<Number:64>>])].
+    [<<Number:64>>, epmesh_hmac:md5(Secret, ["caller", Nonces, <<Number:64>>])].
 
 %% The target's side of challenge/3 and prove/3.
 -spec verify(gen_tcp:socket(), fun((Id :: binary()) -> {ok, Owner, key()} | error)) ->
@@ -104,7 +103,7 @@ verify(Socket, Find) ->
 verify(Socket, {ok, Owner, {_, Secret} = Key}, Theirs, Input) ->
     {ok, Own} = random(),
     Nonces = iolist_to_binary([Theirs, Own]),
-    _ = gen_tcp:send(Socket, [1, Own, hmac(Secret, ["target", Nonces])]),
+    _ = gen_tcp:send(Socket, [1, Own, epmesh_hmac:md5(Secret, ["target", Nonces])]),
     case recv(Socket, 24, Input) of
         {ok, <<Number:64, _/bits>> = Proof, Rest} ->
             %% This comparison need not take constant time, because each nonce allows only one
@@ -123,10 +122,3 @@ verify(Socket, error, _Theirs, _Input) ->
 %% Callers ignore the result of sending, because this read fails too on a broken connection.
 recv(Socket, Size, Input) ->
     epmesh_chunks:recv(Socket, Size, Input, ms(opening)).
-
-%% RFC 2104, for a key of 16 bytes.
--spec hmac(binary(), iodata()) -> binary().
-hmac(<<_:128>> = Key, Message) ->
-    Block = binary_to_list(Key) ++ lists:duplicate(48, 0),
-    Inner = erlang:md5([[Byte bxor 16#36 || Byte <- Block], Message]),
-    erlang:md5([[Byte bxor 16#5c || Byte <- Block], Inner]).

@@ -7,7 +7,7 @@
 %% that OTP 29 does not load, and the packages ship one build for both.
 -module(epmesh_codec).
 
--export([hello/2, hello/3, request/2, split/1, decode/1]).
+-export([hello/2, request/2, split/1, decode/1]).
 
 -export_type([request/0, message/0, node_record/0, node_info/0, mapping/0, peer/0]).
 -export_type([answer/0, version/0, registration/0, raw/0]).
@@ -45,6 +45,8 @@
     | mappings
     | readiness
     | knows_mesh
+    | challenge
+    | {prove, Proof :: binary()}
     | {lookup | entries, Node :: binary()}
     | {reservation, Node :: binary()}
     | {check_mapping, Node :: binary(), Creation :: non_neg_integer()}
@@ -196,6 +198,7 @@
     ok
     | {joined, boolean()}
     | {knows_mesh, boolean()}
+    | {challenge, File :: binary(), Nonce :: binary(), Proof :: binary()}
     | {reserved, boolean()}
     | {leads_here, boolean()}
     | {resolved_host, [inet:ip_address()] | undefined, IsRequired :: boolean()}
@@ -209,29 +212,15 @@
     | {cable, outcome()}
     | {registered, Creation :: non_neg_integer(), Resume :: binary()}.
 
-%% The first frame of a session, framed like an EPMD request.
--spec hello(FullName :: binary(), Token :: binary()) -> binary().
-hello(Node, Token) ->
-    hello(Node, Token, loopback).
-
-%% The same, with the kind of address that the client has dialled.
--spec hello(FullName :: binary(), Token :: binary(), Dialled :: loopback | network) -> binary().
-hello(Node, Token, Dialled) ->
-    encode_hello(Node, Token, features(Dialled)).
+%% The first frame of a session, framed like an EPMD request, with the kind of address that the
+%% client has dialled. The field for a token stays empty.
+-spec hello(FullName :: binary(), Dialled :: loopback | network) -> binary().
+hello(Node, Dialled) ->
+    Body = <<?OPCODE, ?VERSION:16, ?VERSION:16, (string(Node))/binary, 0:16, (features(Dialled)):32>>,
+    <<(byte_size(Body)):16, Body/binary>>.
 
 features(loopback) -> ?STOP_QUERY bor ?DELAYS;
 features(network) -> features(loopback) bor ?OVER_NETWORK.
-
-encode_hello(Node, Token, Features) ->
-    Body = <<
-        ?OPCODE,
-        ?VERSION:16,
-        ?VERSION:16,
-        (string(Node))/binary,
-        (string(Token))/binary,
-        Features:32
-    >>,
-    <<(byte_size(Body)):16, Body/binary>>.
 
 -spec request(non_neg_integer(), request()) -> binary().
 request(Number, Request) ->
@@ -257,7 +246,7 @@ body(peers) ->
 body(mappings) ->
     {4, <<>>};
 body({add_mapping, Node, Host, Port}) ->
-    {5, <<(string(Node))/binary, (optional_string(Host))/binary, Port:16>>};
+    {5, <<(string(Node))/binary, (optional_string(Host))/binary, Port:16, 0>>};
 body({remove_mapping, Node}) ->
     {6, string(Node)};
 body({add_late, Node, Host, Port, Made}) ->
@@ -272,6 +261,10 @@ body({entries, Node}) ->
     {23, string(Node)};
 body(knows_mesh) ->
     {22, <<>>};
+body(challenge) ->
+    {24, <<>>};
+body({prove, Proof}) ->
+    {25, string(Proof)};
 body({watch, Glob, Since}) ->
     {32, <<(optional_string(Glob))/binary, (optional(Since, fun point/1))/binary>>};
 body({unwatch, Watch}) ->
@@ -398,6 +391,11 @@ answer(13, Body) ->
 answer(22, Body) ->
     {Knows, _} = bool(Body),
     {knows_mesh, Knows};
+answer(24, Body) ->
+    {File, B1} = string_field(Body),
+    {Nonce, B2} = string_field(B1),
+    {Proof, _} = string_field(B2),
+    {challenge, File, Nonce, Proof};
 answer(16, Body) ->
     {IsReserved, _} = bool(Body),
     {reserved, IsReserved};
@@ -434,7 +432,7 @@ answer(53, Body) when Body =/= <<>> ->
     {cable, Outcome};
 answer(Done, _) when Done =:= 5; Done =:= 6; Done =:= 11; Done =:= 33; Done =:= 53 ->
     ok;
-answer(Done, _) when Done =:= 14; Done =:= 15; Done =:= 41; Done =:= 42 ->
+answer(Done, _) when Done =:= 14; Done =:= 15; Done =:= 25; Done =:= 41; Done =:= 42 ->
     ok;
 answer(_, _) ->
     unknown.

@@ -14,6 +14,7 @@ const hasConflicts = (it) => it.conflicts.length > 0;
 
 const notes = (it) => [
   it.override && 'overrides a registration',
+  it.member && 'member',
   it.given && shortAddresses(it.given) !== shortAddresses(it.address) && `given as ${it.given}`,
   mesh.names.get(it.node)?.conflicting && '◆ conflicts with a registration',
   hasConflicts(it) && '◆ ' + plural(it.conflicts.length, 'conflicting mapping'),
@@ -96,7 +97,7 @@ export function mappingsView(argument, {search}) {
       `${name} is mapped to ${address(old.address, old.port)}.`, 'Replace')) return;
     // The peer explains what is wrong with a port that is not a number.
     const body = {host: host.value.trim() || undefined, port: Number(port.value) || port.value,
-      override: override.checked};
+      override: override.checked, member: old?.member};
     const result = await change('PUT', name, body);
     if (result) {
       report(`Added ${name}.`, result);

@@ -19,14 +19,14 @@ async function authorized(method, path, body) {
   const answer = await send(method, path, body);
   if (!answer.body.needsToken) return answer;
   token = '';
-  const given = await promptForToken();
+  const given = await promptForToken(answer.body.tokenFile);
   if (given === null) return null;
   // A token has only printable ASCII characters, and a header cannot carry most others.
   token = /^[!-~]+$/.test(given) ? given : '';
   const again = token ? await send(method, path, body) : answer;
   if (!again.body.needsToken) return again;
   token = '';
-  return {...again, body: {error: 'not authorized: that is not the token in this peer’s operator-file'}};
+  return {...again, body: {error: `not authorized: that is not the token in ${again.body.tokenFile}`}};
 }
 
 // The second click of a double click would repeat a change, or answer the dialog that the first has opened.
@@ -71,14 +71,14 @@ export function confirmDialog(title, text, yes, ...fields) {
   });
 }
 
-async function promptForToken() {
+async function promptForToken(file) {
   const input = h('input', {type: 'password', id: 'token', 'aria-label': 'Token', autocomplete: 'off',
     onkeydown(event) {
       if (event.key !== 'Enter') return;
       event.preventDefault(); // or the key would press the button that gets the focus back
       document.getElementById('yes').click();
     }});
-  const yes = await confirmDialog('Operator token', 'Enter the token from this peer’s operator-file. '
+  const yes = await confirmDialog('Operator token', `Enter the token from ${file} on the peer’s host. `
     + 'This page forgets it when you close it.', 'Continue', input);
   return yes ? input.value.trim() : null;
 }

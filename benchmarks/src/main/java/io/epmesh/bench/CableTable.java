@@ -6,6 +6,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -19,12 +21,15 @@ final class CableTable {
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final String api;
+    private final Path token;
 
     /// @param source the full name of the node that opened the cable
     /// @param effect what the relay does to that node's traffic, such as `open` or `stall`
     record Row(String source, String effect) {}
 
-    CableTable(int port) {
+    /// @param token the file with the token of the peer at that port
+    CableTable(int port, Path token) {
+        this.token = token;
         this.api = "http://127.0.0.1:%d/api/v1/cables".formatted(port);
     }
 
@@ -79,6 +84,9 @@ final class CableTable {
                 send(
                         HttpRequest.newBuilder(URI.create(api + "/" + what))
                                 .header("X-Epmesh", "1")
+                                .header(
+                                        "Authorization",
+                                        "Bearer " + Files.readString(token).strip())
                                 .POST(
                                         BodyPublishers.ofString(
                                                 "{\"left\":[\"%s\"],\"right\":[\"%s\"]}"

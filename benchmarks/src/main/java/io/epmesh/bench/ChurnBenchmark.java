@@ -25,7 +25,7 @@ public final class ChurnBenchmark {
 
     private final PassThroughBenchmark passage;
     private final RelayedPeers peers;
-    private final CableTable table = new CableTable(RelayedPeers.HTTP_PORT);
+    private final CableTable table;
     private final Queue<PassThroughBenchmark.Ends> open = new ArrayDeque<>();
     private int opened;
 
@@ -33,7 +33,8 @@ public final class ChurnBenchmark {
     /// cable's number modulo ten, so a replacement is in the same group (cut or not).
     private int turn;
 
-    private ChurnBenchmark(PassThroughBenchmark passage, RelayedPeers peers) {
+    private ChurnBenchmark(PassThroughBenchmark passage, RelayedPeers peers, Path token) {
+        this.table = new CableTable(RelayedPeers.HTTP_PORT, token);
         this.passage = passage;
         this.peers = peers;
     }
@@ -60,7 +61,8 @@ public final class ChurnBenchmark {
             try (RelayedPeers peers = RelayedPeers.start(directory, args[1], epmesh, key, port)) {
                 new ChurnBenchmark(
                                 new PassThroughBenchmark(target, () -> RelayedPeers.lookUp(TARGET)),
-                                peers)
+                                peers,
+                                directory.resolve("data0/operator"))
                         .run(Integer.parseInt(args[0]));
             }
         } finally {

@@ -15,7 +15,6 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /// Queries Linux for one TCP socket through `sock_diag(7)`. This needs no privileges, and the cost
 /// does not depend on how many sockets the host has. Thread-safe.
@@ -40,9 +39,6 @@ final class SocketDiagnostics {
     private static final short INET_DIAG_CGROUP_ID = 21;
     private static final byte IPPROTO_TCP = 6;
     private static final byte TCP_ESTABLISHED = 1;
-    private static final byte TCP_FIN_WAIT1 = 4;
-    private static final byte TCP_FIN_WAIT2 = 5;
-    private static final byte TCP_CLOSE_WAIT = 8;
     private static final byte TCP_LISTEN = 10;
     private static final int ANY = -1;
 
@@ -77,24 +73,16 @@ final class SocketDiagnostics {
 
     /// The socket at one end of a connection; empty if there is none or the kernel does not say.
     static Optional<Entry> connected(InetSocketAddress local, InetSocketAddress remote) {
-        return query(local, remote, Set.of(TCP_ESTABLISHED));
-    }
-
-    /// As [#connected], but one direction of the connection may have been closed.
-    static Optional<Entry> atLeastHalfOpen(InetSocketAddress local, InetSocketAddress remote) {
-        return query(
-                local,
-                remote,
-                Set.of(TCP_ESTABLISHED, TCP_FIN_WAIT1, TCP_FIN_WAIT2, TCP_CLOSE_WAIT));
+        return query(local, remote, TCP_ESTABLISHED);
     }
 
     /// The socket that listens at an address; empty if there is none or the kernel does not say.
     static Optional<Entry> listening(InetSocketAddress local) {
-        return query(local, new InetSocketAddress(local.getAddress(), 0), Set.of(TCP_LISTEN));
+        return query(local, new InetSocketAddress(local.getAddress(), 0), TCP_LISTEN);
     }
 
     private static Optional<Entry> query(
-            InetSocketAddress local, InetSocketAddress remote, Set<Byte> states) {
+            InetSocketAddress local, InetSocketAddress remote, byte state) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment memory = arena.allocate(REPLY_BYTES, Long.BYTES);
             request(memory.asByteBuffer().order(ByteOrder.nativeOrder()), local, remote);
@@ -102,7 +90,7 @@ final class SocketDiagnostics {
             ByteBuffer reply = memory.asByteBuffer().order(ByteOrder.nativeOrder());
             return size >= ATTRIBUTES_OFFSET
                             && reply.getShort(TYPE_OFFSET) == SOCK_DIAG_BY_FAMILY
-                            && states.contains(reply.get(STATE_OFFSET))
+                            && reply.get(STATE_OFFSET) == state
                     ? Optional.of(
                             new Entry(
                                     Integer.toUnsignedLong(reply.getInt(INODE_OFFSET)),

@@ -6,6 +6,7 @@ import static io.epmesh.chaos.hosts.Polling.awaitExit;
 import io.epmesh.testkit.Launcher;
 import io.epmesh.testkit.PeerHandle;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -91,8 +92,19 @@ public record Host(Entry entry, String name, String address, Path directory) {
     /// Sends JSON with PUT `/api/v1/` + `path` to the peer of this host, which must take it.
     public void put(String path, String json) {
         int length = json.getBytes(StandardCharsets.UTF_8).length;
-        String headers = "X-Epmesh: 1\r\nContent-Length: " + length + "\r\n";
+        String headers =
+                "X-Epmesh: 1\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n"
+                        .formatted(token(), length);
         String _ = request("PUT /api/v1/" + path, headers, json);
+    }
+
+    /// The token that the peer of this host has written.
+    public String token() {
+        try {
+            return Files.readString(directory.resolve("data/operator")).strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private String request(String line, String headers, String content) {

@@ -12,11 +12,18 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /// A minimal client for the mesh protocol, which connects from the calling thread's host. It can
@@ -26,6 +33,8 @@ public final class MeshSession implements AutoCloseable {
     private static final int PORT = 4369;
     private static final int ADD_MAPPING = 5;
     private static final int REMOVE_MAPPING = 6;
+    private static final int CHALLENGE = 24;
+    private static final int PROVE = 25;
     private static final int WATCH = 32;
     private static final int REGISTER = 40;
     private static final int CUT = 48;
@@ -101,6 +110,46 @@ public final class MeshSession implements AutoCloseable {
         } catch (IOException e) {
             socket.close();
             throw e;
+        }
+    }
+
+    /// Proves that this client has the token in the file that the peer names. Closes the session if
+    /// that fails.
+    public MeshSession authorized() throws IOException {
+        try {
+            send(CHALLENGE, new byte[0]);
+            DataInputStream challenge = read(CHALLENGE + 128);
+            String token = Files.readString(Path.of(challenge.readUTF())).strip();
+            ByteArrayOutputStream body = new ByteArrayOutputStream();
+            new DataOutputStream(body).writeUTF(proof(token, challenge.readUTF()));
+            exchange(PROVE, body.toByteArray());
+            return this;
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private String proof(String token, String nonce) throws IOException {
+        ByteArrayOutputStream message = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(message);
+        out.writeByte('C');
+        out.writeUTF(nonce);
+        for (var end : List.of(socket.getLocalSocketAddress(), socket.getRemoteSocketAddress())) {
+            byte[] address = ((InetSocketAddress) end).getAddress().getAddress();
+            out.writeShort(address.length);
+            out.write(address);
+            out.writeShort(((InetSocketAddress) end).getPort());
+        }
+        try {
+            Mac mac = Mac.getInstance("HmacMD5");
+            mac.init(
+                    new SecretKeySpec(
+                            MessageDigest.getInstance("MD5").digest(token.getBytes(UTF_8)),
+                            "HmacMD5"));
+            return HexFormat.of().formatHex(mac.doFinal(message.toByteArray()));
+        } catch (GeneralSecurityException e) {
+            throw new AssertionError(e);
         }
     }
 

@@ -63,7 +63,10 @@ final class MemberStage implements AutoCloseable {
         Peer second =
                 Peer.start(hosts.host(2), "join = " + scene.bracketed(scene.address(1)) + readers);
         List.of(first, second).forEach(Peer::awaitHttp);
-        run(1, "epmesh add-node db@h3 '%s:4380'".formatted(scene.bracketed(scene.memberAddress())));
+        run(
+                1,
+                "epmesh add-node --member db@h3 '%s:4380'"
+                        .formatted(scene.bracketed(scene.memberAddress())));
         profiles.put(1, run(1, "epmesh env --client"));
         profiles.put(
                 3,

@@ -145,7 +145,7 @@ final class MappingWriter {
     private MeshSession session() throws IOException {
         MeshSession open = session;
         if (open == null) {
-            open = MeshSession.open(Containers.REQUEST_TIMEOUT);
+            open = MeshSession.open(Containers.REQUEST_TIMEOUT).authorized();
             session = open;
         }
         return open;

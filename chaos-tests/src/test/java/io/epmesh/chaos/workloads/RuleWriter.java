@@ -114,7 +114,7 @@ final class RuleWriter {
     private static Answer give(
             String what, String a, String b, int latency, int bandwidth, int lasts) {
         Outcome before = Outcome.FAIL;
-        try (MeshSession session = MeshSession.open(Containers.REQUEST_TIMEOUT)) {
+        try (MeshSession session = MeshSession.open(Containers.REQUEST_TIMEOUT).authorized()) {
             before = Outcome.INFO; // from here on the request may take effect
             switch (what) {
                 case "fix" -> session.fix(a, b);

@@ -54,15 +54,6 @@ public interface Network extends AutoCloseable {
         return false;
     }
 
-    /// Whether the configured seeds name this peer, or no other.
-    default boolean isSeed() {
-        return isOnlySeed();
-    }
-
-    /// Records that this peer's data belongs to the mesh of the current key. Until then, the
-    /// network reports [Listener#keyChanging] with a replaced key after each start.
-    default void keyConfirmed() {}
-
     /// Shuts down gracefully within 2 s, and frees everything. Idempotent.
     @Override
     void close();
@@ -74,14 +65,9 @@ public interface Network extends AutoCloseable {
         /// this peer sent just before are lost.
         void listening();
 
-        /// The network is about to use a key, at its start or because the key file has changed.
-        ///
-        /// @param isReplaced whether the key file lacks the key that this peer's data belongs to
-        default void keyChanging(boolean isReplaced) {}
-
-        /// Follows [#keyChanging]. Messages that are sent from now on reach only peers whose key
-        /// the key file has.
-        default void keyChanged() {}
+        /// The network is about to use a first key, or a key file that lacks the previous key.
+        /// Unlike the other methods, this one may block.
+        default void keyReplaced() {}
 
         /// A message arrived.
         ///

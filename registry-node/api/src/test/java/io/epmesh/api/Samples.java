@@ -197,14 +197,24 @@ public final class Samples {
                     List.of(new RefusedNode("a@b", "::1", true)),
                     false,
                     List.of(),
-                    0);
+                    0,
+                    List.of());
 
     private Samples() {}
 
     /// The readiness of a peer that has no problems, on a host that is not new.
     public static Readiness readiness(boolean joined, boolean hostsPending) {
         return new Readiness(
-                joined, List.of(), hostsPending, 0, List.of(), List.of(), false, List.of(), 0);
+                joined,
+                List.of(),
+                hostsPending,
+                0,
+                List.of(),
+                List.of(),
+                false,
+                List.of(),
+                0,
+                List.of());
     }
 
     /// The same readiness, for a host that is new to the mesh.
@@ -214,6 +224,20 @@ public final class Samples {
 
     public static Readiness withWriterIds(Readiness it, int writerIds) {
         return copy(it, it.hostIsNew(), it.configurationProblems(), writerIds);
+    }
+
+    public static Readiness withSetAside(String file) {
+        return new Readiness(
+                true,
+                List.of(),
+                false,
+                0,
+                List.of(),
+                List.of(),
+                false,
+                List.of(),
+                0,
+                List.of(file));
     }
 
     public static Readiness withProblems(Readiness it, List<ConfigurationProblem> problems) {
@@ -231,7 +255,8 @@ public final class Samples {
                 it.refused(),
                 hostIsNew,
                 problems,
-                writerIds);
+                writerIds,
+                it.setAside());
     }
 
     /// The same entry at a closed port of loopback.

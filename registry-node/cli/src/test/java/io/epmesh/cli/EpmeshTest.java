@@ -8,6 +8,7 @@ import io.epmesh.addon.relay.FakeRelayMesh;
 import io.epmesh.addon.relay.api.CableSamples;
 import io.epmesh.addon.relay.rules.RuleResult;
 import io.epmesh.api.Samples;
+import io.epmesh.api.Tokens;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.Setting;
@@ -121,8 +122,9 @@ class EpmeshTest {
         server = new SessionServer(mesh, List.of(), Operator.read(file));
         environment.put("EPMESH_PEER", "127.0.0.1:" + server.port());
 
-        assertThat(run("remove-node", "b@h2")).isEqualTo(1);
-        assertThat(err()).contains("not allowed without the operator's token");
+        assertThat(run("remove-node", "b@h2", "--operator-file", "" + Tokens.OPERATOR.file()))
+                .isEqualTo(1);
+        assertThat(err()).contains("not allowed without the operator's token, which is in " + file);
         assertThat(run("names", "--operator-file", "/nowhere")).isZero();
         assertThat(run("remove-node", "b@h2", "--operator-file", file.toString())).isZero();
         environment.put("EPMESH_OPERATOR_FILE", file.toString());
@@ -139,23 +141,17 @@ class EpmeshTest {
     }
 
     @Test
-    void packagedToken_isUsedIfReadable_unlessTheVariableIsSet() throws Exception {
+    void token_thatThePeerNames_isUsedIfReadable() throws Exception {
         Path file = Files.writeString(directory.resolve("operator"), "0123456789abcdef");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         server.close();
         server = new SessionServer(mesh, List.of(), Operator.read(file));
         environment.put("EPMESH_PEER", "127.0.0.1:" + server.port());
-        try {
-            System.setProperty("epmesh.operator", "/nowhere");
-            assertThat(run("forget", "h1")).isEqualTo(1);
-            assertThat(err()).contains("not allowed without the operator's token");
-            System.setProperty("epmesh.operator", file.toString());
-            assertThat(run("forget", "h2")).isZero();
-            environment.put("EPMESH_OPERATOR_FILE", "");
-            assertThat(run("forget", "h3")).isEqualTo(1);
-        } finally {
-            System.clearProperty("epmesh.operator");
-        }
+
+        assertThat(run("forget", "h2")).isZero();
+        Files.delete(file);
+        assertThat(run("forget", "h1")).isEqualTo(1);
+        assertThat(err()).contains("not allowed without the operator's token");
         assertThat(mesh.writes).containsExactly("forget h2");
     }
 

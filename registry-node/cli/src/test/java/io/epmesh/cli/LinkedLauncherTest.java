@@ -61,8 +61,8 @@ class LinkedLauncherTest {
     }
 
     @Test
-    void packagedToken_isNamedByAPackageOnly() throws Exception {
-        String count = "%s forget h1 | grep -c epmesh.operator=/etc/epmesh/operator";
+    void packagedConfiguration_isNamedByAPackageOnly() throws Exception {
+        String count = "%s forget h1 | grep -c epmesh.config=/etc/epmesh.conf";
         String source = "JAVA_HOME=$PWD/package/lib/runtime EPMESH_APP=. source/epmesh";
 
         assertThat(evaluate("echo ERL_AFLAGS=$(%s)".formatted(count.formatted("bin/epmesh"))))

@@ -83,10 +83,12 @@ class ChangeLogTest {
             HttpRequest put =
                     HttpRequest.newBuilder(uri)
                             .headers("X-Epmesh", "1", "Content-Type", "application/json")
+                            .header("Authorization", "Bearer " + peer.token())
                             .PUT(HttpRequest.BodyPublishers.ofString("{\"port\":7}"))
                             .build();
             assertThat(http.send(put, HttpResponse.BodyHandlers.discarding()).statusCode())
                     .isEqualTo(200);
+            node.authorize(peer.token());
             assertThat(node.ask(Request.of(MappingCalls.REMOVE, "a@here"))).isEqualTo(true);
         }
         assertThat(lines)

@@ -4,7 +4,6 @@ import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.config.ConfigurationKey;
-import io.epmesh.api.config.Operator;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.base.Polling;
 import io.epmesh.base.TestPorts;
@@ -212,9 +211,8 @@ class CheckMatchesStartTest {
             return false;
         }
         var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), up.get().epmd());
-        String tokenFile = settings.get("operator-file");
-        String token = tokenFile == null ? "" : Operator.read(Path.of(tokenFile)).token();
-        try (MeshClient peer = MeshClient.connect("127.0.0.1", address.getPort(), HANG, token)) {
+        try (MeshClient peer = MeshClient.connect("127.0.0.1", address.getPort(), HANG)) {
+            peer.authorize(Optional.empty());
             return writesAndGossips(peer, settings);
         } finally {
             var _ = new EpmdClient(address, HANG).kill();

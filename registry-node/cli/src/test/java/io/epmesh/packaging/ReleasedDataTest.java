@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.addon.dns.hosts.HostsFile;
 import io.epmesh.addon.relay.rules.KnownRules;
 import io.epmesh.addon.relay.rules.RuleEntry;
-import io.epmesh.api.json.MeshJson;
 import io.epmesh.base.Checkout;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.core.adoption.RegistrationLog;
@@ -80,7 +79,6 @@ final class ReleasedDataTest {
                 new Replication(
                         directory,
                         "epmesh",
-                        MeshJson::mappings,
                         new LocalNodes(self),
                         _ -> new FakeNetwork(),
                         bugs::add,

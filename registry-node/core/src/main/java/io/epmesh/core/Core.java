@@ -8,7 +8,6 @@ import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.disk.UnwrittenFile;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.session.Welcome;
-import io.epmesh.base.system.ClientUser;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.core.epmd.EpmdDirectory;
 import io.epmesh.core.epmd.EpmdStarter;
@@ -21,6 +20,7 @@ import io.epmesh.core.mesh.OrphanVerification;
 import io.epmesh.core.mesh.PendingNames;
 import io.epmesh.core.mesh.ReplicatedMesh;
 import io.epmesh.core.mesh.Replication;
+import io.epmesh.core.mesh.SetAsideData;
 import io.epmesh.core.session.MeshSessions;
 import io.epmesh.core.session.SessionAccess;
 import io.epmesh.core.session.SessionHooks;
@@ -83,6 +83,7 @@ public final class Core implements ReplicatedMesh.ThisPeer {
     private final Lifetime lifetime;
     private final HostNamePropagation propagation;
     private final EpmdStarter epmdStarter;
+    private final SetAsideData setAside;
 
     /// Empty if the operator has set `host-name`.
     private final Optional<DefaultHostNames> defaultNames;
@@ -101,6 +102,7 @@ public final class Core implements ReplicatedMesh.ThisPeer {
         this.hooks = hooks;
         this.lifetime = lifetime;
         Replication replication = registry.replication();
+        setAside = SetAsideData.in(configuration.dataDir());
         propagation = registry.hostNamePropagation(hooks);
         defaultNames =
                 configuration.isDefault(ConfigurationKey.HOST_NAME)
@@ -116,10 +118,7 @@ public final class Core implements ReplicatedMesh.ThisPeer {
                         this::welcome,
                         this::settings,
                         new SessionAccess(
-                                Core::isLocal,
-                                lookups.access()::admitsMeshReader,
-                                it -> ClientUser.of(it.remoteAddress(), it.localAddress()),
-                                operator));
+                                Core::isLocal, lookups.access()::admitsMeshReader, operator));
         EpmdDirectory directory =
                 new EpmdDirectory(
                         lookups.resolver(),
@@ -263,7 +262,8 @@ public final class Core implements ReplicatedMesh.ThisPeer {
                 List.of(),
                 hasJoined && isNew,
                 sessions.problems(),
-                registry.replication().writerIds());
+                registry.replication().writerIds(),
+                setAside.remaining());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.epmesh.core;
 
 import io.epmesh.api.config.Configuration;
-import io.epmesh.api.json.MeshJson;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.core.adoption.RestartRecovery;
@@ -61,7 +60,6 @@ public record RegistryParts(
                 new Replication(
                         configuration.dataDir(),
                         configuration.gossip().meshName(),
-                        MeshJson::mappings,
                         nodes,
                         network::create,
                         onBug,

@@ -15,7 +15,6 @@ import io.epmesh.api.config.SocketOverride;
 import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.disk.UnwrittenFile;
 import io.epmesh.base.network.Addresses;
-import io.epmesh.base.system.ClientUser;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.Core;
 import io.epmesh.core.Lifetime;
@@ -24,6 +23,7 @@ import io.epmesh.core.RegistryParts;
 import io.epmesh.core.epmd.EpmdDirectory;
 import io.epmesh.core.mesh.DataDirectory;
 import io.epmesh.core.mesh.Replication;
+import io.epmesh.core.mesh.SetAsideData;
 import io.epmesh.core.network.PeerNetwork;
 import io.epmesh.core.session.SessionHooks;
 import io.epmesh.epmd.EpmdServer;
@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -53,6 +54,10 @@ public final class Daemon implements Core.Hooks {
     private final RelayAddon relay;
     private final PeerDns dns;
     private final Deque<AutoCloseable> servers = new ArrayDeque<>();
+    private volatile boolean isSignalled;
+
+    /// The fingerprints of the keys that are in use.
+    private volatile List<String> keys;
 
     /// The addresses at which a peer actually answers; `http` is empty if it is off.
     record Ports(int epmd, Optional<InetSocketAddress> http) {}
@@ -81,12 +86,15 @@ public final class Daemon implements Core.Hooks {
         this.configuration = configuration;
         Preconditions checked = Preconditions.check(configuration, deadlines);
         key = checked.key();
+        keys = key.map(MeshKey::fingerprints).orElse(List.of());
+        SetAsideData.afterLeave(configuration.dataDir(), keys);
         choices = new SavedChoices(configuration.dataDir());
         lifetime = new Lifetime(configuration.epmd().stopsOnKill(), deadlines);
         Consumer<Throwable> onBug = lifetime::stopForBug;
         TunnelKey tunnelKey = TunnelKey.of(key);
         RegistryParts registry = RegistryParts.of(configuration, tls::client, onBug, deadlines);
         key.ifPresent(registry.network()::describeKey);
+        registry.network().onNewKey(it -> keys = it.fingerprints());
         LookupParts lookups = LookupParts.of(registry);
         Replication replication = registry.replication();
         relay = new RelayAddon(registry, lookups.resolver(), tunnelKey);
@@ -94,13 +102,16 @@ public final class Daemon implements Core.Hooks {
         replication.onPublished((_, _) -> dns.changed());
         lookups.resolver().resolvedHosts().readFrom(dns::resolved, dns::resolveAgain);
         Operator operator =
-                checked.operator()
-                        .orElseGet(() ->
-                                DefaultOperator.of(
-                                        ClientUser.isSupported(), configuration.dataDir()));
+                checked.operator().orElseGet(() -> ownOperator(configuration.dataDir()));
         core = new Core(registry, lookups, operator, this, lifetime);
         AccessReview review = new AccessReview(lookups.peers(), core.sessions, relay.cables());
         replication.onPublished((_, _) -> review.published(replication.table()));
+    }
+
+    private static Operator ownOperator(Path dataDir) {
+        Operator operator = Operator.create(dataDir.resolve("operator"));
+        operator.save().ifPresent(problem -> LOG.log(Level.WARNING, "{0}", problem));
+        return operator;
     }
 
     private int run(Consumer<Ports> up) throws InterruptedException, IOException {
@@ -182,10 +193,14 @@ public final class Daemon implements Core.Hooks {
 
     @Override
     public void left() {
+        if (!isSignalled) { // leave-on-stop does not mean that the host moves to another mesh
+            SetAsideData.left(configuration.dataDir(), keys);
+        }
         relay.disconnect();
     }
 
     private void signalled() {
+        isSignalled = true;
         relay.drain(core.sessions.stoppingNodes());
         if (configuration.leavesOnStop()) {
             // Otherwise each remote peer would close its share of the cables separately.

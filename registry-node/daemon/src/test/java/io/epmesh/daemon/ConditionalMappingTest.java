@@ -108,7 +108,7 @@ class ConditionalMappingTest {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(uri))
                         .method(method, BodyPublishers.ofString(body))
-                        .header("X-Epmesh", "1");
+                        .headers("X-Epmesh", "1", "Authorization", "Bearer " + peer.token());
         if (header.length > 0) {
             request.headers(header);
         }

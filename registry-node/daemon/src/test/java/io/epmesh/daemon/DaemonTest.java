@@ -161,6 +161,7 @@ class DaemonTest {
     void mapping_outlivesARestart() throws Exception {
         start(Map.of());
         try (MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, HANG)) {
+            session.authorize(Optional.empty());
             session.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001);
         }
         end();
@@ -249,8 +250,8 @@ class DaemonTest {
         start(Map.of(ConfigurationKey.OPERATOR_FILE, file.toString()));
 
         try (MeshClient anybody = MeshClient.connect("127.0.0.1", epmdPort, HANG);
-                MeshClient operator =
-                        MeshClient.connect("127.0.0.1", epmdPort, HANG, "0123456789abcdef")) {
+                MeshClient operator = MeshClient.connect("127.0.0.1", epmdPort, HANG)) {
+            operator.authorize(Optional.empty());
             assertThat(anybody.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001))
                     .isInstanceOf(WriteOutcome.Refused.class);
             assertThat(anybody.mappings()).isEmpty();

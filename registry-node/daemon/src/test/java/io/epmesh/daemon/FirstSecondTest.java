@@ -171,6 +171,6 @@ class FirstSecondTest {
     }
 
     private static MeshClient client(RunningPeer peer) throws Exception {
-        return MeshClient.connect("127.0.0.1", peer.epmdPort(), HANG);
+        return peer.session();
     }
 }

@@ -7,9 +7,12 @@ import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationException;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.HostFacts;
+import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.Sources;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.api.session.Nothing;
+import io.epmesh.api.session.TokenCalls;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.local.Nodes;
 import io.epmesh.epmd.client.EpmdClient;
@@ -110,9 +113,21 @@ public final class RunningPeer implements AutoCloseable {
         return new EpmdClient(new InetSocketAddress(Nodes.LOOPBACK, epmdPort()), HANG);
     }
 
-    /// Opens a session without the operator's token. The caller must close it.
+    /// Opens a session that may write. The caller must close it.
     public MeshClient session() throws MeshClientException {
-        return MeshClient.connect("127.0.0.1", epmdPort(), HANG);
+        MeshClient client = MeshClient.connect("127.0.0.1", epmdPort(), HANG);
+        client.authorize(Optional.empty());
+        return client;
+    }
+
+    /// {@return the token that changes need}
+    public String token() {
+        try (MeshClient client = MeshClient.connect("127.0.0.1", epmdPort(), HANG)) {
+            String file = client.ask(TokenCalls.CHALLENGE, Nothing.NOTHING).file();
+            return Operator.find(file).orElseThrow().token();
+        } catch (MeshClientException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /// Sends a GET request, which must be answered with 200.

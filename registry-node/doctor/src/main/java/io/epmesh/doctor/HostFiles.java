@@ -14,6 +14,9 @@ import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Optional;
 
@@ -133,6 +136,7 @@ record HostFiles(Configuration configuration, Optional<String> running, CheckRes
         try {
             var _ = MeshKey.read(file);
             checkReadableByPeer("key-file", file, "holds a valid key", "chown it to that user");
+            checkGroup(file);
         } catch (IOException e) {
             reportReadFailure(
                     "key-file",
@@ -141,6 +145,27 @@ record HostFiles(Configuration configuration, Optional<String> running, CheckRes
                     "make sure that the peer's user can read it; if there is none, copy it from"
                             + " another host of the mesh, or create one: 'epmesh keys new FILE'");
         }
+    }
+
+    /// The users of nodes join the token's group, and must not get the key with it.
+    private void checkGroup(Path key) throws IOException {
+        Optional<Path> token = configuration.operatorFile().filter(Files::exists);
+        Optional<GroupPrincipal> group = readingGroup(key);
+        if (group.isPresent() && token.isPresent() && group.equals(readingGroup(token.get()))) {
+            results.wrong(
+                    "key-file",
+                    "the group %s can read both %s and the token, so whoever may make changes has"
+                                    .formatted(group.get().getName(), key)
+                            + " the key too",
+                    "make the peer's user the key's owner with chown, and run "
+                            + ShellLine.advice("chmod 600", key));
+        }
+    }
+
+    private static Optional<GroupPrincipal> readingGroup(Path file) throws IOException {
+        PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
+        return Optional.of(attributes.group())
+                .filter(_ -> attributes.permissions().contains(PosixFilePermission.GROUP_READ));
     }
 
     /// Checks that the peer's user can read the key file or token file, since this command may run

@@ -202,7 +202,10 @@ final class MappingAddresses {
     }
 
     private static String command(MappingEntry mapping, String hostAndColon) {
-        String start = mapping.override() ? "epmesh add-node --override" : "epmesh add-node";
+        String start =
+                "epmesh add-node"
+                        + (mapping.override() ? " --override" : "")
+                        + (mapping.member() ? " --member" : "");
         return ShellLine.advice(start, mapping.node(), hostAndColon + mapping.port());
     }
 }

@@ -27,6 +27,9 @@ final class PeerFindings {
                             .formatted(peer.writerIds(), Limits.WRITERS),
                     "plan to reset them, which needs all peers stopped: see 'Too many writers' in the manual's troubleshooting page");
         }
+        for (String file : peer.setAside()) {
+            results.note("data-dir", Words.setAside(file), Words.setAsideAdvice(file));
+        }
         peer.unwritten().forEach(it -> results.wrong(it.kind(), it.text(), UnwrittenFile.ADVICE));
         for (ConfigurationProblem it : peer.configurationProblems()) {
             boolean isPermission = it.cause().equals(ConfigurationProblem.REGISTER_ALLOW);

@@ -8,9 +8,15 @@ import java.util.Optional;
 /// @param host name or address where the node listens; if empty, the host part of the node's name
 /// @param port distribution port, which the holders require to be in 1..65535
 /// @param override whether other hosts prefer the mapping to the node's own registration
-public record MappingValue(Optional<String> host, int port, boolean override) {
+/// @param member whether the node is a member without a peer, so that its address may read the mesh
+public record MappingValue(Optional<String> host, int port, boolean override, boolean member) {
+    /// Creates the value for a node that is no member.
+    public MappingValue(Optional<String> host, int port, boolean override) {
+        this(host, port, override, false);
+    }
+
     public MappingValue withHost(Optional<String> other) {
-        return new MappingValue(other, port, override);
+        return new MappingValue(other, port, override, member);
     }
 
     /// A type that holds a value, with shortcuts to its fields.
@@ -27,6 +33,10 @@ public record MappingValue(Optional<String> host, int port, boolean override) {
 
         default boolean override() {
             return value().override();
+        }
+
+        default boolean member() {
+            return value().member();
         }
     }
 }

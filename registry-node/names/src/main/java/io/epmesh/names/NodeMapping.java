@@ -11,7 +11,7 @@ import java.util.Optional;
 ///
 /// ```
 /// | port 16 | address | host as given, or empty | writer: the peer's canonical host |
-/// | flags 8: 1 override, 2 follows; absent if there are none | followed host, with flag 2 |
+/// | flags 8: 1 override, 2 follows, 4 no member; absent if 0 | followed host, with flag 2 |
 /// ```
 ///
 /// A text is a 16-bit length and UTF-8. [FollowedHost] has its own layout.
@@ -30,6 +30,9 @@ public record NodeMapping(
 
     private static final int OVERRIDE = 1;
     private static final int FOLLOWS = 2;
+
+    /// Negative, because all mappings that 0.10.0 or older has stored admit their address.
+    private static final int NO_MEMBER = 4;
 
     public NodeMapping {
         Ranges.check("port", value.port(), 1, 0xffff);
@@ -99,7 +102,10 @@ public record NodeMapping(
                         .string(address)
                         .string(host().orElse(""))
                         .string(writer);
-        int flags = (override() ? OVERRIDE : 0) | (follows.isPresent() ? FOLLOWS : 0);
+        int flags =
+                (override() ? OVERRIDE : 0)
+                        | (follows.isPresent() ? FOLLOWS : 0)
+                        | (member() ? 0 : NO_MEMBER);
         if (flags != 0) {
             out.u8(flags);
         }
@@ -138,7 +144,7 @@ public record NodeMapping(
         int flags = in.hasMore() ? in.u8("flags") : 0;
         return new NodeMapping(
                 node,
-                new MappingValue(host, port, (flags & OVERRIDE) != 0),
+                new MappingValue(host, port, (flags & OVERRIDE) != 0, (flags & NO_MEMBER) == 0),
                 address,
                 writer,
                 (flags & FOLLOWS) == 0 ? Optional.empty() : Optional.of(FollowedHost.read(in)));

@@ -439,7 +439,7 @@ final class MemberTest {
                 iptables -w -t nat -A PREROUTING -p tcp --dport 19100 -j REDIRECT --to-ports 9100
                 """);
         Peer peer = startRelayForAll();
-        h1.epmesh("add-node", "db@h3", mapped).orFail();
+        h1.epmesh("add-node", "--member", "db@h3", mapped).orFail();
         ErlangNode _ = member(h3, "db", FIXED_PORT);
         awaitSoleRegistrationAt(mapped);
         ErlangNode app = member(hosts.host(2), "app", "");
@@ -546,7 +546,9 @@ final class MemberTest {
     }
 
     private void map(String node, String address) {
-        h1.put("mappings/" + node, "{\"host\":\"%s\",\"port\":9100}".formatted(address));
+        h1.put(
+                "mappings/" + node,
+                "{\"host\":\"%s\",\"port\":9100,\"member\":true}".formatted(address));
     }
 
     private ErlangNode member(Host host, String name, String flags) throws Exception {

@@ -82,7 +82,9 @@ final class OwnPeerTest {
     /// That is the state after the package was installed only for its client.
     @Test
     void peerThatIsNotSetUpForAMesh_leavesAMemberWithTheListedPeer() throws Exception {
-        h1.put("mappings/a@h2", "{\"host\":\"%s\",\"port\":4380}".formatted(h2.address()));
+        h1.put(
+                "mappings/a@h2",
+                "{\"host\":\"%s\",\"port\":4380,\"member\":true}".formatted(h2.address()));
         Process _ = Workplace.of(h2).shell("exec epmesh start --data-dir unconfigured").start();
         shell("env EPMESH_PEER=127.0.0.1 epmesh wait");
         ErlangNode _ = ErlangNode.start(h1, "b", 9001);
@@ -95,7 +97,9 @@ final class OwnPeerTest {
 
     @Test
     void unlistedPeer_leaves_nodeUsesTheList() throws Exception {
-        h1.put("mappings/a@h2", "{\"host\":\"%s\",\"port\":4380}".formatted(h2.address()));
+        h1.put(
+                "mappings/a@h2",
+                "{\"host\":\"%s\",\"port\":4380,\"member\":true}".formatted(h2.address()));
         Peer.start(h2, "join = " + h1.address()).awaitHttp();
         ErlangNode node = node("a", "-kernel inet_dist_listen_min 4380");
         eventually().until(() -> node.eval("epmesh:info().").contains("registered => mesh"));
@@ -111,7 +115,9 @@ final class OwnPeerTest {
     /// Any local user can send the request with which a starting peer asks for the port.
     @Test
     void member_keepsThePortOfItsOwnEpmd() throws Exception {
-        h1.put("mappings/a@h2", "{\"host\":\"%s\",\"port\":4380}".formatted(h2.address()));
+        h1.put(
+                "mappings/a@h2",
+                "{\"host\":\"%s\",\"port\":4380,\"member\":true}".formatted(h2.address()));
         ErlangNode node = node("a", "-start_epmd false -kernel inet_dist_listen_min 4380");
         eventually().until(() -> node.eval("epmesh_name_status:belongs().").equals("true"));
 

@@ -263,7 +263,7 @@ final class WhoReachesWhatTest {
 
     private static void map(Target target) {
         host(1).call(() -> {
-            try (MeshSession session = MeshSession.open()) {
+            try (MeshSession session = MeshSession.open().authorized()) {
                 session.add(target.node(), host(target.host()).address(), target.port());
                 return target;
             }

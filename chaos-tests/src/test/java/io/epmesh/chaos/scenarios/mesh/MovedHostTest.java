@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Data stays in its mesh when hosts get another mesh's key, and stays in use when the mesh itself
-/// gets a new key.
+/// Data stays in its mesh when hosts leave and get another mesh's key. A new key alone loses no
+/// mapping, and displaces none.
 final class MovedHostTest {
     private static final Pattern ADVICE = Pattern.compile("epmesh mappings import ([^' ]+)");
 
@@ -35,7 +35,11 @@ final class MovedHostTest {
             staging.getFirst().epmesh("add-node", "db@main", "10.213.77.10:9100").orFail();
             staging.getFirst().epmesh("add-node", "mock@test", "10.213.77.10:9100").orFail();
             awaitMapping(staging.getLast(), "mock@test");
-            peers.forEach(Peer::stop);
+            for (int i = 0; i < staging.size(); i++) {
+                Peer peer = peers.get(i);
+                staging.get(i).epmesh("leave").orFail();
+                eventually().until(() -> !peer.isRunning());
+            }
 
             peers = start(staging, productionKey, List.of(production));
 
@@ -50,6 +54,45 @@ final class MovedHostTest {
             assertThat(advice.find()).isTrue();
             staging.getFirst().epmesh("mappings", "import", advice.group(1)).orFail();
             awaitMapping(production, "mock@test");
+
+            Host moved = staging.getFirst();
+            String aside = "set aside in " + Path.of(advice.group(1)).getParent();
+            assertThat(moved.epmesh("status").out()).contains(aside);
+            assertThat(moved.epmesh("doctor").out()).contains(aside);
+            moved.run("rm", "-r", "" + Path.of(advice.group(1)).getParent()).orFail();
+            assertThat(moved.epmesh("status").out()).doesNotContain("set aside");
+        }
+    }
+
+    /// The second start shows that the peer remembers which mappings it has brought.
+    @Test
+    void host_getsItsFirstKey_afterLeaveOnStop_sharesItsMappings_andLosesConflicts()
+            throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            Host production = hosts.host(1);
+            Host moved = hosts.host(2);
+            Path key = newKey(production, "production.pem");
+            Peer first = Peer.withKey(production, key, List.of(production));
+            first.awaitHttp();
+            production.epmesh("add-node", "db@main", "10.213.77.30:9100").orFail();
+            first.stop();
+            Peer second = Peer.start(moved, "leave-on-stop = true");
+            second.awaitHttp();
+            moved.epmesh("add-node", "db@main", "10.213.77.10:9100").orFail();
+            moved.epmesh("add-node", "mock@test", "10.213.77.10:9100").orFail();
+            second.stop();
+
+            Peer withKey = Peer.withKey(moved, key, List.of(production));
+            eventually().untilAsserted(() -> assertThat(withKey.log()).contains("of that key: 2"));
+            withKey.stop();
+            withKey.restart();
+            first.restart();
+
+            awaitMapping(production, "mock@test");
+            for (Host host : hosts.all()) {
+                assertThat(host.epmesh("mappings").out())
+                        .containsPattern("db@main +10.213.77.30:9100 .* 10.213.77.10:9100");
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import io.epmesh.chaos.hosts.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -43,7 +44,12 @@ final class PreviousReleaseTest {
             return build == Build.CURRENT
                     ? host.epmesh(arguments)
                     : host.run(
-                            Stream.concat(Stream.of(launcher(build)), Stream.of(arguments))
+                            Stream.concat(
+                                            Stream.of(
+                                                    "env",
+                                                    "EPMESH_OPERATOR_FILE=" + token(host),
+                                                    launcher(build)),
+                                            Stream.of(arguments))
                                     .toArray(String[]::new));
         }
 
@@ -68,10 +74,13 @@ final class PreviousReleaseTest {
 
             for (Build build : Build.values()) {
                 Build other = build == Build.CURRENT ? Build.PREVIOUS : Build.CURRENT;
-                use(new Operator(build, h1), new Operator(other, h2));
                 use(new Operator(build, h2), new Operator(other, h1));
             }
-            for (Cable cable : cables) {
+            use(new Operator(Build.PREVIOUS, h1), new Operator(Build.CURRENT, h2));
+            // COMPAT(0.10.0): its peer accepts only the token itself, which is no longer sent.
+            assertThat(h1.epmesh("fix", "--all").err()).contains("Upgrade the peer");
+            assertThat(cables.getFirst().caller().eval("epmesh:fix_cables().")).contains("version");
+            for (Cable cable : cables.subList(1, cables.size())) {
                 useClient(cable.caller(), h1, h2);
             }
             awaitAgreement(2, h1, h2);
@@ -84,6 +93,7 @@ final class PreviousReleaseTest {
             assertThat(peerId(h1)).isEqualTo(id);
             assertThat(connections()).as("connections after the upgrade").isEqualTo(connections);
             use(new Operator(Build.CURRENT, h1), new Operator(Build.PREVIOUS, h2));
+            useClient(cables.getFirst().caller(), h1, h2);
 
             goBack(first, h1, second, h2);
             assertThat(peerId(h1)).isEqualTo(id);
@@ -213,12 +223,20 @@ final class PreviousReleaseTest {
 
     private static Peer start(Build build, Host host) throws IOException {
         String settings = "join = h1,h2\nrelay = all\ngossip-address = " + host.address();
-        Peer peer = Peer.startWith(launcher(build), host, settings);
+        Files.writeString(token(host), "0123456789abcdef");
+        Files.setPosixFilePermissions(token(host), PosixFilePermissions.fromString("rw-------"));
+        Peer peer =
+                Peer.startWith(
+                        launcher(build), host, settings + "\noperator-file = " + token(host));
         peer.awaitEpmd();
         assertThat(peer.commandLine().contains(previousPackage() + "/lib/app"))
                 .as("whether this is the previous release: %s", peer.commandLine())
                 .isEqualTo(build == Build.PREVIOUS);
         return peer;
+    }
+
+    private static Path token(Host host) {
+        return host.directory().resolve("token");
     }
 
     /// Each build calls each build, and each host's relay carries calls in both directions.
@@ -235,7 +253,17 @@ final class PreviousReleaseTest {
                 build == Build.PREVIOUS
                         ? previousPackage().resolve("lib/erlang/epmesh/ebin")
                         : ErlangClient.install(host.directory().resolve(name));
-        String[] flags = {"-pa", "" + ebin, "-epmd_module", "epmesh_epmd", "-connect_all", "false"};
+        String[] flags = {
+            "-pa",
+            "" + ebin,
+            "-epmd_module",
+            "epmesh_epmd",
+            "-connect_all",
+            "false",
+            "-epmesh",
+            "operator_file",
+            "\"" + token(host) + "\""
+        };
         ErlangNode node = ErlangNode.start(host, name, port, flags);
         assertThat(node.eval("lists:prefix(\"%s\", code:which(epmesh)).".formatted(ebin)))
                 .isEqualTo("true");

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -89,7 +90,12 @@ final class JoinDatabaseTest {
         return started;
     }
 
+    /// Starts a peer that may send its password without TLS.
     private Peer start(String... urls) throws IOException {
+        return startWith(Stream.of(urls).map(it -> it + "&sslmode=disable").toArray(String[]::new));
+    }
+
+    private Peer startWith(String... urls) throws IOException {
         running =
                 Peer.start(
                         host,
@@ -182,15 +188,24 @@ final class JoinDatabaseTest {
     }
 
     @Test
+    void password_withoutSslmode_isSentOnlyOverVerifiedTls() throws Exception {
+        assumeTrue(host.run("sh", "-c", "command -v openssl").exit() == 0, "openssl is missing");
+        Peer peer = startWith(database.url());
+        awaitLog(peer, "The server does not support SSL");
+        assertThat(peer.log()).contains("sslrootcert", "sslmode=disable");
+        peer.kill();
+
+        startWith(database.url() + "&sslrootcert=" + database.offerTls());
+        awaitRows("SELECT count(*) FROM epmesh_peers", "1");
+    }
+
+    @Test
     void defaultJavaSslFactory_trustsTheAuthoritiesOfTheRuntime_andNoOthers() throws Exception {
         assumeTrue(host.run("sh", "-c", "command -v openssl").exit() == 0, "openssl is missing");
         assumeTrue(System.getProperty("epmesh.launcher") == null, "a package has its own runtime");
         Path certificate = database.offerTls();
         Peer peer =
-                start(
-                        database.url()
-                                + "&sslmode=verify-full"
-                                + "&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory");
+                startWith(database.url() + "&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory");
         awaitLog(peer, "SSL error");
         assertThat(peer.log()).contains("unable to find valid certification path", "sslrootcert");
 

@@ -61,7 +61,7 @@ final class JoinSourcesTest {
     }
 
     private static String join(Postgres database) {
-        return database.url() + "\njoin-password-file = " + database.passwordFile();
+        return database.url() + "&sslmode=disable\njoin-password-file = " + database.passwordFile();
     }
 
     @Test

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tries each cell of the table "Who can do what" in `docs/security.md` against a peer without
-/// settings, which an ordinary user runs on h1. A mapping leads to h2, and h3 is a stranger.
+/// settings, which an ordinary user runs on h1. A member's mapping leads to h2. An ordinary mapping
+/// leads to h3, which is a stranger all the same.
 @SuppressWarnings("NullAway.Init") // the fields are set before the tests
 final class DefaultRightsTest {
     private static final int ROOT = 0;
@@ -40,7 +41,7 @@ final class DefaultRightsTest {
     /// Other users may be unable to read the source tree, and so get a copy of the program.
     @BeforeAll
     static void start() throws IOException {
-        hosts = Hosts.start(3);
+        hosts = Hosts.start(4);
         Path _ = ErlangClient.install(files.resolve("lib"));
         String copy =
                 """
@@ -62,6 +63,8 @@ final class DefaultRightsTest {
                                 .directory(files.toFile()))
                 .orFail();
         startPeer();
+        forward(4369);
+        forward(4371);
     }
 
     private static void startPeer() throws IOException {
@@ -73,7 +76,8 @@ final class DefaultRightsTest {
                         .start();
         eventually().untilAsserted(() -> h1.api("peers"));
         registration = h1.call(() -> EpmdClient.register("web", 5001).socket());
-        h1.epmesh("add-node", "db@member", hosts.host(2).address() + ":9100").orFail();
+        h1.epmesh("add-node", "--member", "db@member", hosts.host(2).address() + ":9100").orFail();
+        h1.epmesh("add-node", "till@office", hosts.host(3).address() + ":9100").orFail();
     }
 
     @AfterAll
@@ -105,6 +109,105 @@ final class DefaultRightsTest {
         attempt(row, row.user(), 1, GUEST);
         attempt(row, row.operator(), 1, OWNER);
         attempt(row, row.operator(), 1, ROOT);
+    }
+
+    /// On h1, the forwarding program runs as the peer's user, as sshd does after that user's login.
+    @ParameterizedTest
+    @MethodSource("rows")
+    void row_holdsForAForwardedPort_asForAnotherUser(Row row) throws IOException {
+        assertThat(outcome(as(GUEST, hosts.host(4), "attempt", row.action(), "127.0.0.1")))
+                .isEqualTo(row.user());
+    }
+
+    /// A container on the host's network has a root without capabilities, and other files.
+    @ParameterizedTest
+    @MethodSource("rows")
+    void row_holdsForAContainer_asForAnotherUser(Row row) throws IOException {
+        String enter =
+                "mount -t tmpfs none home && exec setpriv --bounding-set=-all --inh-caps=-all \"$@\"";
+        ProcessBuilder attempt =
+                as(
+                        ROOT,
+                        hosts.host(1),
+                        "unshare",
+                        "-m",
+                        "sh",
+                        "-c",
+                        enter,
+                        "sh",
+                        "attempt",
+                        row.action(),
+                        "127.0.0.1");
+
+        assertThat(outcome(attempt)).isEqualTo(row.user());
+    }
+
+    /// The test's hosts share their files, so this root can read the token.
+    @Test
+    void change_throughAForwardedPort_isRefusedWithTheTokenToo() throws IOException {
+        ProcessBuilder add = as(ROOT, hosts.host(4), "epmesh", "add-node", "a@far", "192.0.2.1:9");
+
+        assertThat(Commands.run(add).err()).contains("cannot pass a forwarded port");
+    }
+
+    private static String outcome(ProcessBuilder attempt) {
+        return Commands.run(attempt).orFail().out().strip();
+    }
+
+    /// Forwards a port of h4's loopback to that of h1, in two steps like `ssh -L`.
+    private static void forward(int port) throws IOException {
+        String script =
+                """
+                [From, In, To, Out] = init:get_plain_arguments(),
+                {ok, Ip} = inet:parse_address(From),
+                {ok, Port} = gen_tcp:listen(list_to_integer(In), [{ip, Ip}, {active, false}]),
+                Copy = fun Loop(A, B) ->
+                    receive
+                        {tcp, A, Data} -> gen_tcp:send(B, Data), Loop(A, B);
+                        {tcp, B, Data} -> gen_tcp:send(A, Data), Loop(A, B);
+                        _ -> gen_tcp:close(A), gen_tcp:close(B)
+                    end
+                end,
+                spawn(fun Accept() ->
+                    {ok, A} = gen_tcp:accept(Port),
+                    spawn(Accept),
+                    {ok, B} = gen_tcp:connect(To, list_to_integer(Out), []),
+                    inet:setopts(A, [{active, true}]),
+                    Copy(A, B)
+                end),
+                io:format("listening~n"),
+                timer:sleep(infinity).
+                """;
+        String h1 = hosts.host(1).address();
+        String outer = "1" + port;
+        for (ProcessBuilder step :
+                List.of(
+                        as(
+                                OWNER,
+                                hosts.host(1),
+                                "erl",
+                                "-noinput",
+                                "-eval",
+                                script,
+                                "-extra",
+                                h1,
+                                outer,
+                                "127.0.0.1",
+                                "" + port),
+                        as(
+                                GUEST,
+                                hosts.host(4),
+                                "erl",
+                                "-noinput",
+                                "-eval",
+                                script,
+                                "-extra",
+                                "127.0.0.1",
+                                "" + port,
+                                h1,
+                                outer))) {
+            assertThat(step.start().inputReader().readLine()).isEqualTo("listening");
+        }
     }
 
     @Test
@@ -151,6 +254,7 @@ final class DefaultRightsTest {
                         "HOME=" + (user == OWNER ? files.resolve("home") : "/nonexistent"),
                         "XDG_STATE_HOME=" + files.resolve("home"),
                         "JAVA_HOME=" + System.getProperty("java.home"),
+                        "TOKEN_FILE=" + files.resolve("home/epmesh/operator"),
                         "EPMESH_APP=" + files.resolve("app"),
                         "ERL_LIBS=" + files.resolve("lib"));
         return host.process(Stream.concat(prefix, Stream.of(command)).toArray(String[]::new))

@@ -37,14 +37,24 @@ final class PublishedHttpTest {
             assertThat(ask(reader, server.address(), WRITE)).contains("403", "read-only");
             assertThat(ask(hosts.host(3), server.address(), READ))
                     .contains("403", "mesh-read-allow");
-            assertThat(ask(server, "127.0.0.1", WRITE))
+            assertThat(ask(server, "127.0.0.1", WRITE)).contains("403", "data/operator");
+            assertThat(
+                            ask(
+                                    server,
+                                    "127.0.0.1",
+                                    WRITE,
+                                    "Authorization: Bearer " + server.token() + "\r\n"))
                     .contains("Access: write")
                     .doesNotContain("403");
         }
     }
 
-    private static String ask(Host from, String address, String request) {
-        String text = request + " HTTP/1.0\r\nHost: localhost\r\nX-Epmesh: 1\r\n\r\n";
+    private static String ask(Host from, String address, String request, String... headers) {
+        String text =
+                request
+                        + " HTTP/1.0\r\nHost: localhost\r\nX-Epmesh: 1\r\n"
+                        + String.join("", headers)
+                        + "\r\n";
         return from.call(() -> {
             try (Socket socket = RawCable.dial(address, 4371)) {
                 socket.getOutputStream().write(text.getBytes(UTF_8));

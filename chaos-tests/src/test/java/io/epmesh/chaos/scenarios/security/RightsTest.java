@@ -60,7 +60,7 @@ final class RightsTest {
             Map.ofEntries(
                     on(
                             1,
-                            "change the mesh without the token, even as root, if there is one",
+                            "change the mesh without the token, even as root",
                             RightsTest::writeWithoutToken),
                     on(
                             2,
@@ -126,6 +126,7 @@ final class RightsTest {
         Path key = newKey("mesh.pem");
         Path token = Files.writeString(files.resolve("token"), TOKEN);
         Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-------"));
+        Files.writeString(Files.copy(token, files.resolve("other-token")), TOKEN + "x");
         // Use a long `packet-timeout`, so that an idle timeout cannot be mistaken for a refusal.
         String common = "relay = all\npacket-timeout = 1h\noperator-file = " + token;
         first = Peer.withKey(hosts.host(1), key, mesh, common);
@@ -218,7 +219,8 @@ final class RightsTest {
         session(LOOPBACK, "", TOKEN).add("written@h1", LOOPBACK, 5000);
         assertWritesAreRefused(session(LOOPBACK, "", "another token"), "operator's token");
         for (String command : List.of("leave", "forget h2")) {
-            assertThat(hosts.host(1).epmesh(command.split(" ", -1)).err())
+            String withAnother = command + " --operator-file " + files.resolve("other-token");
+            assertThat(hosts.host(1).epmesh(withAnother.split(" ", -1)).err())
                     .contains("operator's token");
         }
         String delete =

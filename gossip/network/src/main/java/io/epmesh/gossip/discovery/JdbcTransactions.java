@@ -1,7 +1,9 @@
 package io.epmesh.gossip.discovery;
 
 import io.epmesh.base.files.FileErrors;
+import io.epmesh.base.network.Addresses;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,9 +11,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.DriverPropertyInfo;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -118,7 +123,28 @@ public final class JdbcTransactions {
         if (passwordFile.isPresent()) {
             properties.setProperty("password", password(passwordFile.get()));
         }
+        if (sendsPasswordOverNetwork(properties)) {
+            properties.setProperty("sslmode", "verify-full");
+        }
         return DriverManager.getConnection(url, properties);
+    }
+
+    /// Asks the driver, which also takes a host from the URL's parameters, and a password from
+    /// `.pgpass`.
+    private boolean sendsPasswordOverNetwork(Properties properties) throws SQLException {
+        Map<String, String> used = new HashMap<>();
+        for (DriverPropertyInfo it :
+                DriverManager.getDriver(url).getPropertyInfo(url, properties)) {
+            used.put(it.name, it.value);
+        }
+        return used.get("password") != null && !isLoopback(String.valueOf(used.get("PGHOST")));
+    }
+
+    private static boolean isLoopback(String host) {
+        return host.equals("localhost")
+                || Addresses.parse(host.replaceAll("^\\[|]$", ""))
+                        .filter(InetAddress::isLoopbackAddress)
+                        .isPresent();
     }
 
     /// The file is read for each connection, so that the password can be changed while the peer

@@ -34,9 +34,6 @@ public final class PeerSearch implements AutoCloseable {
 
     private volatile List<InetSocketAddress> remembered = List.of();
 
-    /// Whether the key was replaced, and gossip has not confirmed yet that the mesh is the same.
-    private volatile boolean isKeyReplaced;
-
     private Optional<MeshKey> key = Optional.empty(); // owned by the thread gossip-join
     private long lastPeerSeenAt; // owned by the thread gossip-join
 
@@ -83,60 +80,32 @@ public final class PeerSearch implements AutoCloseable {
     /// Loads the peer addresses that were saved before the restart, and starts to resolve the
     /// `join` targets.
     public void start() throws InterruptedException {
-        List<InetSocketAddress> saved = memory.map(RememberedPeers::load).orElse(List.of());
-        remembered = memory.filter(this::hasNewKeyAndJoin).isPresent() ? List.of() : saved;
+        remembered = memory.map(RememberedPeers::load).orElse(List.of());
         book.remember(remembered);
         initial.remember(remembered);
         seeds.resolve();
     }
 
-    /// With a new key and a new `join`, a peer looks only where `join` says. Otherwise hosts that
-    /// move to another mesh together could meet each other first, and conclude that their own mesh
-    /// has changed its key.
-    private boolean hasNewKeyAndJoin(RememberedPeers saved) {
-        List<JoinTarget> targets = settings.join().targets();
-        try {
-            return !targets.isEmpty()
-                    && saved.hadOtherJoin(targets)
-                    && settings.key().isPresent()
-                    && saved.isReplacedBy(settings.key().get().read());
-        } catch (IOException _) {
-            return false; // the attempt to join reports it
+    /// Call this before the transport uses a key. Gossip hears of a replaced key before the file
+    /// records it, so a crash in between repeats the notice.
+    public void changeKey(MeshKey next, Network.Listener listener) {
+        if (memory.filter(it -> !it.belongsTo(next)).isPresent()) {
+            listener.keyReplaced();
         }
-    }
-
-    /// Installs a key in a transport.
-    public interface KeyInstaller {
-        void install() throws IOException;
-    }
-
-    /// Changes to a key, and notifies gossip before and after the transport has it.
-    public void changeKey(MeshKey next, Network.Listener listener, KeyInstaller transport)
-            throws IOException {
         use(next);
         save();
-        listener.keyChanging(isKeyReplaced);
-        transport.install();
-        listener.keyChanged();
-    }
-
-    /// See [Network#keyConfirmed].
-    public void keyConfirmed() {
-        isKeyReplaced = false;
     }
 
     /// Whether a target of `join` leads to this peer.
-    public boolean namesThisPeer() {
+    private boolean namesThisPeer() {
         return seeds.of(_ -> true).stream().anyMatch(initial::isSelf);
     }
 
     /// Sets the mesh key that this peer uses from now on. The key counts as proven if the
     /// remembered peers were met with it.
     void use(MeshKey next) {
-        noteOrigin(); // the previous key may have been confirmed since the last review
-        boolean isReplaced = memory.filter(it -> it.isReplacedBy(next)).isPresent();
         key = Optional.of(next);
-        isKeyReplaced = isReplaced;
+        memory.ifPresent(it -> it.use(next));
         problems.setKeyProven(memory.filter(it -> it.wereMetWith(next)).isPresent());
     }
 
@@ -155,26 +124,15 @@ public final class PeerSearch implements AutoCloseable {
             lastPeerSeenAt = nanoTime.getAsLong();
             problems.joined();
             problems.setKeyProven(true);
-            if (!isKeyReplaced) { // otherwise the members may be those of the previous key
-                key.ifPresent(now -> memory.ifPresent(it -> it.metWith(now)));
-            }
+            key.ifPresent(now -> memory.ifPresent(it -> it.metWith(now)));
         } else if (nanoTime.getAsLong() - lastPeerSeenAt > alone.toNanos()) {
             reported().forEach(problems::logDials);
         }
         save();
     }
 
-    /// While the key is replaced, the file goes on describing the previous mesh.
     private void save() {
-        noteOrigin();
-        memory.ifPresent(it -> it.store(isKeyReplaced ? it.stored() : book.met()));
-    }
-
-    private void noteOrigin() {
-        if (!isKeyReplaced) {
-            key.ifPresent(
-                    now -> memory.ifPresent(it -> it.belongsTo(now, settings.join().targets())));
-        }
+        memory.ifPresent(it -> it.store(book.met()));
     }
 
     /// The addresses of the hosts that `join` names, as far as they are resolved.

@@ -15,15 +15,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedCollection;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The file in which a peer stores the addresses of other peers. With it a mesh forms again after
 /// all peers were down, even if the seeds no longer exist. One `address:port` a line, IPv6 in
 /// brackets. The peers that were alive most recently come last. A line `key HEX` has a tag of the
-/// key with which they were met. A line `data HEX HEX` has a tag of the key that this peer's data
-/// belongs to, and a hash of the `join` setting that went with it.
+/// key with which they were met. A line `data HEX` has a tag of the key that this peer used last.
 ///
 /// Best effort: the first failure is logged, and the peer continues without. Confined to the thread
 /// `gossip-join`, except for [#failure].
@@ -38,7 +35,7 @@ public final class RememberedPeers {
     private static final System.Logger LOG = System.getLogger(RememberedPeers.class.getName());
     private static final int MAX_FILE_BYTES = 64 * 1_024;
     private static final String KEY_LINE = "key ";
-    private static final Pattern DATA_LINE = Pattern.compile("data ([0-9a-f]{64}) ([0-9a-f]{1,8})");
+    private static final String DATA_LINE = "data ";
     private static final byte[] TAGGED = "peers".getBytes(StandardCharsets.UTF_8);
 
     private final Path file;
@@ -51,26 +48,12 @@ public final class RememberedPeers {
 
     private String storedKeyTag = "";
 
-    /// The mesh that this peer's data belongs to; empty if that is not known.
-    private Optional<Origin> origin = Optional.empty();
+    /// A tag of the key that this peer used last; empty if it has had none.
+    private String dataTag = "";
 
-    private Optional<Origin> storedOrigin = Optional.empty();
+    private String storedDataTag = "";
     private boolean warned;
     private volatile Optional<IOException> failure = Optional.empty();
-
-    /// @param join empty in a file of version 0.9.0 or older
-    private record Origin(String keyTag, Optional<String> join) {
-        static Optional<Origin> parse(String line) {
-            Matcher fields = DATA_LINE.matcher(line);
-            return fields.matches()
-                    ? Optional.of(new Origin(fields.group(1), Optional.of(fields.group(2))))
-                    : Optional.empty();
-        }
-
-        String line() {
-            return join.map(it -> "data " + keyTag + " " + it + "\n").orElse("");
-        }
-    }
 
     public RememberedPeers(Path file) {
         this.file = file;
@@ -83,18 +66,10 @@ public final class RememberedPeers {
                 throw new IOException("larger than %d bytes".formatted(MAX_FILE_BYTES));
             }
             List<String> lines = Files.readAllLines(file);
-            keyTag =
-                    lines.stream()
-                            .filter(it -> it.matches(KEY_LINE + "[0-9a-f]{64}"))
-                            .map(it -> it.substring(KEY_LINE.length()))
-                            .findFirst()
-                            .orElse("");
+            keyTag = tagIn(lines, KEY_LINE).orElse("");
             storedKeyTag = keyTag;
-            origin = lines.stream().flatMap(it -> Origin.parse(it).stream()).findFirst();
-            if (origin.isEmpty() && !keyTag.isEmpty()) {
-                origin = Optional.of(new Origin(keyTag, Optional.empty()));
-            }
-            storedOrigin = origin;
+            dataTag = tagIn(lines, DATA_LINE).orElse(keyTag);
+            storedDataTag = dataTag;
             List<InetSocketAddress> addresses =
                     lines.stream()
                             .flatMap(line -> HostPort.parseAddress(line.strip()).stream())
@@ -111,9 +86,17 @@ public final class RememberedPeers {
         }
     }
 
+    /// Ignores further words in the line, as version 0.10.0 wrote them.
+    private static Optional<String> tagIn(List<String> lines, String start) {
+        return lines.stream()
+                .filter(it -> it.matches(start + "[0-9a-f]{64}( .*)?"))
+                .map(it -> it.split(" ", -1)[1])
+                .findFirst();
+    }
+
     /// Whether the stored peers were met with `key`, or with another key of the same key file.
     boolean wereMetWith(MeshKey key) {
-        return !keyTag.isEmpty() && key.made(HexFormat.of().parseHex(keyTag), TAGGED);
+        return key.made(HexFormat.of().parseHex(keyTag), TAGGED);
     }
 
     /// Notes for the next [#store] that other peers accept this key.
@@ -121,28 +104,18 @@ public final class RememberedPeers {
         keyTag = tag(key);
     }
 
-    /// Whether this peer's data belongs to a key that the file of `key` does not have.
-    boolean isReplacedBy(MeshKey key) {
-        return origin.filter(it -> !key.made(HexFormat.of().parseHex(it.keyTag()), TAGGED))
-                .isPresent();
+    /// Whether the file of `key` has the key that this peer used last.
+    boolean belongsTo(MeshKey key) {
+        return key.made(HexFormat.of().parseHex(dataTag), TAGGED);
     }
 
-    /// Whether this peer's data belongs to a mesh that it joined through other targets.
-    boolean hadOtherJoin(List<JoinTarget> targets) {
-        return origin.flatMap(Origin::join).filter(it -> !it.equals(hash(targets))).isPresent();
-    }
-
-    /// Notes for the next [#store] that this peer's data belongs to the mesh of these settings.
-    void belongsTo(MeshKey key, List<JoinTarget> targets) {
-        origin = Optional.of(new Origin(tag(key), Optional.of(hash(targets))));
+    /// Notes for the next [#store] that this peer uses this key.
+    void use(MeshKey key) {
+        dataTag = tag(key);
     }
 
     private static String tag(MeshKey key) {
         return HexFormat.of().formatHex(key.tag(TAGGED));
-    }
-
-    private static String hash(List<JoinTarget> targets) {
-        return Integer.toHexString(targets.stream().map(JoinTarget::label).toList().hashCode());
     }
 
     /// Writes the last [#MAX] addresses if they or a key have changed. A file that could not be
@@ -153,11 +126,11 @@ public final class RememberedPeers {
         try {
             if (!addresses.equals(stored)
                     || !(met.isEmpty() || keyTag.equals(storedKeyTag))
-                    || !origin.equals(storedOrigin)) {
+                    || !dataTag.equals(storedDataTag)) {
                 String keyLine = keyTag.isEmpty() ? "" : KEY_LINE + keyTag + "\n";
-                AtomicFile.write(
-                        file, text(addresses) + keyLine + origin.map(Origin::line).orElse(""));
-                storedOrigin = origin;
+                String dataLine = dataTag.isEmpty() ? "" : DATA_LINE + dataTag + "\n";
+                AtomicFile.write(file, text(addresses) + keyLine + dataLine);
+                storedDataTag = dataTag;
                 storedKeyTag = keyTag;
                 stored = addresses;
             }
@@ -166,11 +139,6 @@ public final class RememberedPeers {
             failure = Optional.of(e);
             warnOnce(e);
         }
-    }
-
-    /// The addresses in the file.
-    List<InetSocketAddress> stored() {
-        return stored;
     }
 
     /// {@return why the last [#store] failed, if it did}

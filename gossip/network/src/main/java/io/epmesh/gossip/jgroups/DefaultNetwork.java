@@ -216,16 +216,6 @@ public final class DefaultNetwork implements MeshNetwork {
     }
 
     @Override
-    public boolean isSeed() {
-        return isOnlySeed() || search.namesThisPeer();
-    }
-
-    @Override
-    public void keyConfirmed() {
-        search.keyConfirmed();
-    }
-
-    @Override
     public void view(Set<PeerId> living) {
         book.view(living);
     }
@@ -304,7 +294,7 @@ public final class DefaultNetwork implements MeshNetwork {
     private NettyTransport bind(NetworkSettings.Place place, Listener listener) throws IOException {
         keyFile = settings.key().isPresent() ? KeyFile.open(settings.key().get()) : null;
         if (keyFile != null) {
-            search.changeKey(keyFile.key(), listener, () -> {}); // no connection is open
+            search.changeKey(keyFile.key(), listener);
             onKey.accept(keyFile.key());
         }
         Hello hello =
@@ -371,7 +361,8 @@ public final class DefaultNetwork implements MeshNetwork {
         do {
             if (keyFile != null && keyFile.isChanged()) {
                 MeshKey next = keyFile.key();
-                search.changeKey(next, listener, () -> port.use(next));
+                search.changeKey(next, listener);
+                port.use(next);
                 onKey.accept(keyFile.key());
                 if (beacons != null) {
                     beacons.use(keyFile.key());

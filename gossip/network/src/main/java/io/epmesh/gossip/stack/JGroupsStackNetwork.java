@@ -138,16 +138,6 @@ final class JGroupsStackNetwork implements MeshNetwork {
         return isOnlySeed;
     }
 
-    @Override
-    public boolean isSeed() {
-        return isOnlySeed || search.namesThisPeer();
-    }
-
-    @Override
-    public void keyConfirmed() {
-        search.keyConfirmed();
-    }
-
     /// The channel, while the stack runs.
     Optional<StackChannel> channel() {
         return channel;
@@ -381,14 +371,10 @@ final class JGroupsStackNetwork implements MeshNetwork {
     }
 
     private void use(MeshKey key, StackChannel running, Listener listener) throws IOException {
-        search.changeKey(
-                key,
-                listener,
-                () -> {
-                    if (running.plan().hasTls()) {
-                        running.sockets().use(key);
-                    }
-                });
+        search.changeKey(key, listener);
+        if (running.plan().hasTls()) {
+            running.sockets().use(key);
+        }
         onKey.accept(key);
     }
 

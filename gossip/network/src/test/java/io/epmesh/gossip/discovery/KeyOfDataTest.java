@@ -37,34 +37,21 @@ class KeyOfDataTest {
     }
 
     @Test
-    void firstKey_isNotReplaced_butTheNextOneIs_evenOnALonePeer() throws Exception {
-        start(SEED, "old");
-        assertThat(isReplaced).isFalse();
-        start(SEED, "new");
-        assertThat(isReplaced).isTrue();
+    void firstKey_andEachOtherOne_isReportedOnce_evenOnALonePeer() throws Exception {
+        for (String key : List.of("old", "new", "old")) {
+            start(SEED, key);
+            assertThat(isReplaced).isTrue();
+            start(SEED, key);
+            assertThat(isReplaced).isFalse();
+        }
     }
 
     @Test
-    void replacedKey_isReportedAtEachStart_untilItIsConfirmed() throws Exception {
-        PeerSearch running = meetOther(start(SEED, "old"));
-        change(running, "new");
-        running.review(); // the other peer still counts as living
-
-        PeerSearch restarted = start(SEED, "new");
+    void keyOfARunningPeer_isReported_butNotAgainAtTheNextStart() throws Exception {
+        change(meetOther(start(SEED, "old")), "new");
         assertThat(isReplaced).isTrue();
-        restarted.keyConfirmed();
-        restarted.review();
 
-        start(SEED, "new");
-        assertThat(isReplaced).isFalse();
-    }
-
-    @Test
-    void previousKey_comesBack_isNotReplaced_andThePeersAreRemembered() throws Exception {
-        meetOther(start(SEED, "old"));
-        start(OTHER_SEED, "new").review();
-
-        assertThat(start(SEED, "old").rememberedHosts()).containsExactly(OTHER.getAddress());
+        assertThat(start(OTHER_SEED, "new").rememberedHosts()).containsExactly(OTHER.getAddress());
         assertThat(isReplaced).isFalse();
     }
 
@@ -85,17 +72,18 @@ class KeyOfDataTest {
                 file,
                 Files.readAllLines(file).stream().filter(it -> !it.startsWith("data ")).toList());
 
-        assertThat(start(OTHER_SEED, "new").rememberedHosts()).isNotEmpty();
-        assertThat(isReplaced).isTrue();
+        start(SEED, "old");
+        assertThat(isReplaced).isFalse();
     }
 
     @Test
-    void rememberedPeers_areIgnoredOnlyWithBothANewKeyAndANewJoin() throws Exception {
-        meetOther(start(SEED, "old"));
+    void dataLine_withTheHashOfJoin_isRead() throws Exception {
+        start(SEED, "old");
+        Path file = directory.resolve("peers");
+        Files.writeString(file, Files.readString(file).replaceFirst("(data \\w+)", "$1 5e0c11d"));
 
-        assertThat(start(OTHER_SEED, "new").rememberedHosts()).isEmpty();
-        assertThat(start(SEED, "new").rememberedHosts()).isNotEmpty();
-        assertThat(start(OTHER_SEED, "old").rememberedHosts()).isNotEmpty();
+        start(SEED, "old");
+        assertThat(isReplaced).isFalse();
     }
 
     private String concat(String first, String second) throws IOException {
@@ -131,13 +119,14 @@ class KeyOfDataTest {
     }
 
     private void change(PeerSearch search, String key) throws IOException {
-        search.changeKey(MeshKey.read(directory.resolve(key)), new KeyListener(), () -> {});
+        isReplaced = false;
+        search.changeKey(MeshKey.read(directory.resolve(key)), new KeyListener());
     }
 
     private final class KeyListener implements Network.Listener {
         @Override
-        public void keyChanging(boolean replaced) {
-            isReplaced = replaced;
+        public void keyReplaced() {
+            isReplaced = true;
         }
 
         @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.Waits;
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.gossip.BroughtWrites;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
@@ -123,7 +124,7 @@ class LargeStateTest {
         }
 
         @Override
-        public void metOtherMesh() {
+        public void keyReplaced(BroughtWrites brought) {
             all.completeExceptionally(new AssertionError("met another mesh"));
         }
 

@@ -155,6 +155,10 @@ public final class Writes {
         return inFlight;
     }
 
+    public boolean isIdle() {
+        return inFlight.isEmpty() && waiting.isEmpty();
+    }
+
     public boolean hasBatchInFlight() {
         return inFlight.isPresent();
     }

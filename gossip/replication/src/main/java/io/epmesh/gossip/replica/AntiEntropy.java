@@ -77,6 +77,7 @@ final class AntiEntropy {
     private final OwnEntries own;
     private final Owners owners;
     private final MappingReplica mappings;
+    private final BroughtConflicts brought;
     private final Membership membership;
     private final MemberSummaryMerger summaries;
     private final Outbox outbox;
@@ -116,6 +117,7 @@ final class AntiEntropy {
     AntiEntropy(
             Owners owners,
             MappingReplica mappings,
+            BroughtConflicts brought,
             Membership membership,
             MemberSummaryMerger summaries,
             Outbox outbox,
@@ -125,6 +127,7 @@ final class AntiEntropy {
         this.own = owners.own();
         this.owners = owners;
         this.mappings = mappings;
+        this.brought = brought;
         this.membership = membership;
         this.summaries = summaries;
         this.outbox = outbox;
@@ -248,7 +251,7 @@ final class AntiEntropy {
             pullAll(sender, difference, theirs.nonce().isPresent(), now);
         }
         if (ours.mappings() != theirs.digest().mappings()) {
-            outbox.send(sender, new MappingsPull(true, mappings.now().versionVector()));
+            outbox.send(sender, mappingsPull(true));
         }
     }
 
@@ -284,13 +287,18 @@ final class AntiEntropy {
             pulledForGap.clear();
         }
         if (pulledForGap.add(from)) {
-            outbox.send(from, new MappingsPull(false, mappings.now().versionVector()));
+            outbox.send(from, mappingsPull(false));
         }
+    }
+
+    MappingsPull mappingsPull(boolean mayPullBack) {
+        return new MappingsPull(mayPullBack, mappings.now().versionVector(), brought.sinceMillis());
     }
 
     void answer(Header sender, MappingsPull pull, long now) {
         long incarnation = sender.heartbeat().incarnation();
-        List<WriterState> updates = mappings.now().updatesFor(pull.summaries());
+        List<WriterState> updates =
+                brought.mayAnswer(pull) ? mappings.now().updatesFor(pull.summaries()) : List.of();
         long held = pull.summaries().stream().mapToLong(VersionVectorEntry::hash).sum();
         if (largeAnswers.maySend(sender, Optional.empty(), held, StateBatches.size(updates), now)) {
             StateBatches.of(updates)
@@ -298,7 +306,7 @@ final class AntiEntropy {
                             outbox.send(sender.sender(), new MappingsState(incarnation, batch)));
         }
         if (pull.mayPullBack() && mappings.now().mayLearnFrom(pull.summaries())) {
-            outbox.send(sender.sender(), new MappingsPull(false, mappings.now().versionVector()));
+            outbox.send(sender.sender(), mappingsPull(false));
         }
     }
 

@@ -2,6 +2,7 @@ package io.epmesh.gossip.replica;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.MalformedException;
+import io.epmesh.gossip.BroughtWrites;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Heartbeat;
@@ -85,7 +86,7 @@ public final class Replica {
     private final Writes writes;
     private final Orphans orphans;
     private final Counters counters = new Counters();
-    private final SameMeshCheck sameMesh;
+    private final BroughtConflicts brought;
     private long tickAt;
 
     /// Creates a peer that knows no others yet.
@@ -125,15 +126,16 @@ public final class Replica {
         this.catchUp = new CatchUp(owners, membership.roundTrips());
         this.summaries = new MemberSummaryMerger(owners, membership, outbox);
         this.mappings = new MappingReplica(restored, publisher.mappingsChanged());
+        this.writes = new Writes(random);
+        this.brought = new BroughtConflicts(mappings, writes);
         this.antiEntropy =
-                new AntiEntropy(owners, mappings, membership, summaries, outbox, random, now);
+                new AntiEntropy(
+                        owners, mappings, brought, membership, summaries, outbox, random, now);
         this.statusQueries =
                 new StatusQueryProtocol(
                         owners, membership, mappings, antiEntropy, outbox, vitals, now);
-        this.writes = new Writes(random);
         this.orphans = new Orphans(owners, summaries, this::announce, random);
         this.tickAt = now;
-        this.sameMesh = new SameMeshCheck(this::header, mappings, antiEntropy, outbox);
 
         publisher.allMappingsAreNew();
         publisher.ownerChanged(own.view(self));
@@ -143,6 +145,7 @@ public final class Replica {
     /// answer.
     public Ready ready() {
         broadcast.flush();
+        brought.resolve();
         Optional<Writes.Batch> batch = writes.stage(mappings.now());
         return new Ready(
                 batch,
@@ -264,8 +267,9 @@ public final class Replica {
         return statusQueries;
     }
 
-    public SameMeshCheck sameMeshCheck() {
-        return sameMesh;
+    /// Sets the writes that this peer knew before it had its current key.
+    public void brought(BroughtWrites before) {
+        brought.set(before);
     }
 
     /// When each member was last heard; see [Member#silentSince]. The result does not change, and
@@ -340,9 +344,7 @@ public final class Replica {
         try {
             Envelope envelope = MessageCodec.decode(bytes);
             if (envelope.message() instanceof Part part) {
-                if (sameMesh.admits(envelope.header().sender())) {
-                    summaries.read(envelope.header(), now);
-                }
+                summaries.read(envelope.header(), now);
                 Optional<byte[]> whole = parts.collect(envelope.header(), part, now);
                 if (whole.isPresent()) {
                     take(MessageCodec.decode(whole.get()), now);
@@ -358,8 +360,7 @@ public final class Replica {
     private void take(Envelope envelope, long now) {
         Header header = envelope.header();
         PeerId sender = header.sender();
-        sameMesh.heard(header, envelope.message(), now);
-        if (!sameMesh.admits(sender) || !summaries.read(header, now)) {
+        if (!summaries.read(header, now)) {
             return;
         }
         take(header, envelope.message(), now);
@@ -400,6 +401,7 @@ public final class Replica {
             case MappingsState state -> {
                 if (state.asker() == own.stateVersion().incarnation()
                         && mappings.merge(state.writers())) {
+                    brought.checkSoon();
                     antiEntropy.scheduleSync();
                 }
             }

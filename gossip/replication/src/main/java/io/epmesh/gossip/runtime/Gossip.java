@@ -1,10 +1,12 @@
 package io.epmesh.gossip.runtime;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.gossip.BroughtWrites;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
+import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.MembershipStatistics;
@@ -14,6 +16,7 @@ import io.epmesh.gossip.RoundTrips;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.UnavailableException;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.gossip.WriterId;
 import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.entries.Publication;
 import io.epmesh.gossip.journal.Identity;
@@ -22,13 +25,13 @@ import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.replica.Ready;
 import io.epmesh.gossip.replica.Replica;
-import io.epmesh.gossip.replica.SameMeshCheck;
 import io.epmesh.gossip.status.PeerReport;
 import io.epmesh.gossip.status.Reach;
 import io.epmesh.gossip.status.Vitals;
 import io.epmesh.gossip.wire.Packet;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,10 +64,9 @@ public final class Gossip implements AutoCloseable {
         /// @param wasForgotten whether the second reason applies
         void identityTaken(boolean wasForgotten);
 
-        /// This peer's key was replaced, and it has met a mesh that its data does not belong to.
-        /// Gossip has stopped before it shared any. The peer must continue with an empty journal,
-        /// under a new id.
-        void metOtherMesh();
+        /// This peer's key was replaced. [Self#brought] must return these writes after a restart.
+        /// Called on a thread of the network, and may block.
+        void keyReplaced(BroughtWrites brought);
 
         /// A bug has stopped the replica or the journal.
         void failed(Throwable bug);
@@ -78,9 +80,9 @@ public final class Gossip implements AutoCloseable {
         /// This peer's current uptime, memory use and clock. Must not block.
         Vitals vitals();
 
-        /// The other peers of this peer's mesh, including those from before its restart.
-        default Set<PeerId> knownPeers() {
-            return Set.of();
+        /// See [Listener#keyReplaced].
+        default BroughtWrites brought() {
+            return BroughtWrites.NONE;
         }
     }
 
@@ -168,6 +170,7 @@ public final class Gossip implements AutoCloseable {
 
     private Snapshot begin() {
         replica.own(own.entries());
+        replica.brought(own.brought());
         Publication first =
                 replica.ready()
                         .publication()
@@ -181,14 +184,23 @@ public final class Gossip implements AutoCloseable {
         thread.start();
         journal.ifPresent(JournalWriter::start);
         watchdog.start();
-        network.start(new NetworkEvents(inbox, received, this::beginCheck));
+        network.start(new NetworkEvents(inbox, received, this::keyReplaced));
     }
 
-    /// Without a journal, this peer has no data to check. A later run checks the journal.
-    private void beginCheck(SameMeshCheck check) {
-        if (journal.isPresent()) {
-            check.begin(own.knownPeers(), network::isSeed);
+    private void keyReplaced() {
+        Map<WriterId, Long> counters = mappings.counters();
+        if (journal.isPresent() && !counters.isEmpty()) {
+            BroughtWrites brought = new BroughtWrites(System.currentTimeMillis(), counters);
+            listener.keyReplaced(brought);
+            inbox.put((replica, _) -> replica.brought(brought));
         }
+    }
+
+    /// The mappings in the records of a journal that no peer uses.
+    ///
+    /// @throws IOException if this version cannot read them
+    public static Collection<Mapping> mappingsIn(List<byte[]> records) throws IOException {
+        return JournalWriter.replay(records).byKey().values();
     }
 
     /// The newest state; it has only this peer until others are met.
@@ -410,7 +422,6 @@ public final class Gossip implements AutoCloseable {
                 carryOut(replica.ready());
                 hasCaughtUp = replica.hasCaughtUp(); // only now is that state published
                 replica.statusQueries().completeFinished(now);
-                replica.sameMeshCheck().drainVerdict().ifPresent(this::follow);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -447,16 +458,6 @@ public final class Gossip implements AutoCloseable {
         if (ready.identityTaken()) {
             listener.identityTaken(replica.wasForgotten());
             stopped = true;
-        }
-    }
-
-    private void follow(SameMeshCheck.Verdict verdict) {
-        switch (verdict) {
-            case SAME_MESH -> network.keyConfirmed();
-            case OTHER_MESH -> {
-                listener.metOtherMesh();
-                stopped = true;
-            }
         }
     }
 

@@ -2,20 +2,16 @@ package io.epmesh.gossip.runtime;
 
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.replica.SameMeshCheck;
-import java.util.function.Consumer;
 
 /// Queues the network's events for the gossip thread. They are dropped if the queue is full:
-/// anti-entropy repairs lost messages, and the network repeats its reports. Only the changes of the
-/// key wait for room.
+/// anti-entropy repairs lost messages, and the network repeats its reports.
 final class NetworkEvents implements Network.Listener {
     private final Inbox inbox;
     private final Traffic traffic;
-    private final Consumer<SameMeshCheck> beginCheck;
+    private final Runnable onKeyReplaced;
 
-    /// @param beginCheck called on the gossip thread if the key was replaced
-    NetworkEvents(Inbox inbox, Traffic traffic, Consumer<SameMeshCheck> beginCheck) {
-        this.beginCheck = beginCheck;
+    NetworkEvents(Inbox inbox, Traffic traffic, Runnable onKeyReplaced) {
+        this.onKeyReplaced = onKeyReplaced;
         this.inbox = inbox;
         this.traffic = traffic;
     }
@@ -26,14 +22,8 @@ final class NetworkEvents implements Network.Listener {
     }
 
     @Override
-    public void keyChanging(boolean isReplaced) {
-        Consumer<SameMeshCheck> step = isReplaced ? beginCheck : SameMeshCheck::cancel;
-        inbox.put((replica, _) -> step.accept(replica.sameMeshCheck()));
-    }
-
-    @Override
-    public void keyChanged() {
-        inbox.put((replica, now) -> replica.sameMeshCheck().keyInUse(now));
+    public void keyReplaced() {
+        onKeyReplaced.run();
     }
 
     @Override

@@ -146,21 +146,12 @@ public sealed interface Message {
     /// Requests every writer whose state differs at the receiver.
     ///
     /// @param mayPullBack as in [OwnersPull]
-    record MappingsPull(boolean mayPullBack, List<VersionVectorEntry> summaries, Standing standing)
+    /// @param broughtMillis the time of the sender's [io.epmesh.gossip.BroughtWrites]
+    record MappingsPull(boolean mayPullBack, List<VersionVectorEntry> summaries, long broughtMillis)
             implements Message {
         public MappingsPull(boolean mayPullBack, List<VersionVectorEntry> summaries) {
-            this(mayPullBack, summaries, Standing.MEMBER);
+            this(mayPullBack, summaries, 0);
         }
-    }
-
-    /// Whether a sender knows that its mappings belong to the mesh of its key. Of two peers with a
-    /// new key, the one with the earlier constant keeps its mappings.
-    enum Standing {
-        MEMBER,
-        /// Its key was replaced, and the `join` setting names the sender itself.
-        SEED_WITH_NEW_KEY,
-        /// Its key was replaced.
-        NEW_KEY
     }
 
     /// The sender's full state of some writers, at one moment.

@@ -31,7 +31,6 @@ import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Poll;
 import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Message.Report;
-import io.epmesh.gossip.wire.Message.Standing;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.Unknown;
 import io.epmesh.gossip.wire.Message.VerificationReport;
@@ -108,11 +107,6 @@ public final class MessageCodec {
     private static final int PUT_BYTES = 2 + 2 + 2;
     private static final int CHECK_RESULT_BYTES = KEY_BYTES + 1;
     private static final int BUNDLED_BYTES = 1 + 4;
-
-    /// The flags of a [MappingsPull] that encode its [Standing].
-    private static final int NEW_KEY = 4;
-
-    private static final int SEED = 8;
 
     /// The maximum number of member summaries in a message: all other peers, plus the sender.
     private static final int MAX_MEMBER_SUMMARIES = Limits.OWNERS + 1;
@@ -441,7 +435,6 @@ public final class MessageCodec {
 
     private static MappingsPull mappingsPull(FieldReader in) {
         int flags = in.u8("flags");
-        Standing withNewKey = (flags & SEED) != 0 ? Standing.SEED_WITH_NEW_KEY : Standing.NEW_KEY;
         return new MappingsPull(
                 (flags & 2) != 0,
                 in.list(
@@ -451,20 +444,16 @@ public final class MessageCodec {
                         r ->
                                 new VersionVectorEntry(
                                         WriterId.read(r), r.i64("counter", 0), r.i64("hash"))),
-                (flags & NEW_KEY) != 0 ? withNewKey : Standing.MEMBER);
+                // COMPAT(0.10.0): its message ends here.
+                in.hasMore() ? in.i64("brought") : 0);
     }
 
     private static void mappingsPull(FieldWriter out, MappingsPull pull) {
-        int standing =
-                switch (pull.standing()) {
-                    case MEMBER -> 0;
-                    case SEED_WITH_NEW_KEY -> NEW_KEY | SEED;
-                    case NEW_KEY -> NEW_KEY;
-                };
-        out.u8((pull.mayPullBack() ? 2 : 0) | standing).u32(pull.summaries().size());
+        out.u8(pull.mayPullBack() ? 2 : 0).u32(pull.summaries().size());
         for (VersionVectorEntry summary : pull.summaries()) {
             out.put(summary.writer()).i64(summary.counter()).i64(summary.hash());
         }
+        out.i64(pull.broughtMillis());
     }
 
     private static Part part(FieldReader in) {

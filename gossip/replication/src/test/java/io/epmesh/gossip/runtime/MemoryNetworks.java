@@ -24,10 +24,8 @@ final class MemoryNetworks {
     /// The key of each peer, if it is not 0.
     private final Map<PeerId, Integer> keys = new HashMap<>();
 
-    /// The peers whose replaced key has not been confirmed.
+    /// The peers that have not heard of their replaced key.
     private final Set<PeerId> replaced = new HashSet<>();
-
-    private final Set<PeerId> seeds = new HashSet<>();
 
     /// Gives a peer the key that its data belongs to.
     synchronized void setKey(PeerId peer, int key) {
@@ -39,14 +37,6 @@ final class MemoryNetworks {
         setKey(peer, key);
         replaced.add(peer);
         wires.stream().filter(it -> it.peer.equals(peer)).forEach(Wire::reportKey);
-    }
-
-    synchronized boolean isConfirmed(PeerId peer) {
-        return !replaced.contains(peer);
-    }
-
-    synchronized void addSeed(PeerId peer) {
-        seeds.add(peer);
     }
 
     /// A new network for `peer`. If two have the same id, each hears what is sent to either.
@@ -86,29 +76,13 @@ final class MemoryNetworks {
         }
 
         void reportKey() {
-            listener()
-                    .ifPresent(it -> {
-                        it.keyChanging(replaced.contains(peer));
-                        it.keyChanged();
-                    });
+            if (replaced.remove(peer)) {
+                listener().ifPresent(Network.Listener::keyReplaced);
+            }
         }
 
         int key() {
             return keys.getOrDefault(peer, 0);
-        }
-
-        @Override
-        public void keyConfirmed() {
-            synchronized (MemoryNetworks.this) {
-                replaced.remove(peer);
-            }
-        }
-
-        @Override
-        public boolean isSeed() {
-            synchronized (MemoryNetworks.this) {
-                return seeds.contains(peer);
-            }
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.epmesh.gossip.runtime;
 
 import io.epmesh.base.Waits;
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.gossip.BroughtWrites;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -39,14 +39,10 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
     /// Runs on the gossip thread, which it may hold up.
     volatile Consumer<Snapshot> beforeShowing = _ -> {};
 
-    /// The peers that this one knew before its start.
-    volatile Set<PeerId> known = Set.of();
-
     private volatile PMap<Key, Bytes> own = HashTreePMap.empty();
     private volatile Optional<Snapshot> shown = Optional.empty();
     private volatile Optional<Throwable> bug = Optional.empty();
     private volatile boolean identityTaken;
-    private volatile boolean metOtherMesh;
 
     private MeshPeer(Identity identity, Optional<Journal.Opened> journal, MemoryNetworks networks)
             throws IOException {
@@ -76,11 +72,6 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
         @Override
         public PMap<Key, Bytes> entries() {
             return own;
-        }
-
-        @Override
-        public Set<PeerId> knownPeers() {
-            return known;
         }
 
         @Override
@@ -144,14 +135,6 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
         advanceUntil(() -> identityTaken);
     }
 
-    void awaitOtherMesh() {
-        advanceUntil(() -> metOtherMesh);
-    }
-
-    boolean hasMetOtherMesh() {
-        return metOtherMesh;
-    }
-
     /// Queries the status of all peers, and advances the clock until they have answered or the
     /// query has timed out.
     Map<PeerId, Optional<PeerReport>> statuses() throws Exception {
@@ -188,9 +171,7 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
     }
 
     @Override
-    public void metOtherMesh() {
-        metOtherMesh = true;
-    }
+    public void keyReplaced(BroughtWrites brought) {}
 
     @Override
     public void failed(Throwable thrown) {

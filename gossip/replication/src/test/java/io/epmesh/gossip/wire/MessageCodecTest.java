@@ -297,14 +297,16 @@ class MessageCodecTest {
         assertThat(MessageCodec.decode(bytes).message()).isEqualTo(state);
     }
 
-    @ParameterizedTest
-    @CsvSource({"MEMBER, 0", "NEW_KEY, 4", "SEED_WITH_NEW_KEY, 12"})
-    void mappingsPull_standing_isInItsFlags(Message.Standing standing, int flags) {
-        Message pull = new Message.MappingsPull(false, List.of(), standing);
+    /// COMPAT(0.10.0)
+    @Test
+    void mappingsPull_withoutItsLastField_hasNoBroughtWrites() {
+        byte[] bytes =
+                MessageCodec.encode(
+                        GoldenMessages.HEADER, new Message.MappingsPull(true, List.of(), 7));
 
-        byte[] bytes = MessageCodec.encode(GoldenMessages.HEADER, pull);
-
-        assertThat(bytes).endsWith(flags, 0, 0, 0, 0);
-        assertThat(MessageCodec.decode(bytes).message()).isEqualTo(pull);
+        assertThat(MessageCodec.decode(bytes).message())
+                .isEqualTo(new Message.MappingsPull(true, List.of(), 7));
+        assertThat(MessageCodec.decode(Arrays.copyOf(bytes, bytes.length - Long.BYTES)).message())
+                .isEqualTo(new Message.MappingsPull(true, List.of()));
     }
 }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /// @param takeover whether to replace an epmd that has the port, and to keep its names
 /// @param nodeTls whether the peer keeps a certificate for its nodes; only with a key file
 /// @param leavesOnStop whether a signal makes the peer leave the mesh before it exits
-/// @param operatorFile holds the token for writes; empty: root and the peer's user may write
+/// @param operatorFile holds the token for writes; empty: the peer creates one
 /// @param dataDir an absolute path
 /// @param http where the HTTP interface listens; empty: it is off
 /// @param metrics where other hosts get metrics and health checks; empty: it is off

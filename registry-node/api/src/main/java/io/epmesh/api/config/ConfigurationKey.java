@@ -85,7 +85,7 @@ public enum ConfigurationKey {
     OPERATOR_FILE(
             "FILE",
             "none",
-            "file with a token that commands need to change the mesh; without one, only root and the peer's user may"),
+            "file with the token that changes of the mesh need; without one, the peer writes its own to data-dir"),
     DATA_DIR(
             "DIRECTORY",
             "/var/lib/epmesh for root, otherwise ~/.local/state/epmesh",

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.epmesh.base.files.AtomicFile;
 import io.epmesh.base.files.FileErrors;
 import io.epmesh.base.files.TextFile;
-import io.epmesh.base.system.ClientUser;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
@@ -18,56 +18,58 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Supplier;
 
-/// Decides which clients on this host may write to the mesh: those with the token, or without one,
-/// those of root and of the peer's own user. Immutable. Only [#token] reveals the token.
+/// The token that a client needs to change the mesh, and its file. Thread-safe.
 public final class Operator {
-    /// Has no token, and admits root and the peer's own user.
-    public static final Operator BY_USER = new Operator("", "");
-
     /// Tells a user how to get access to the token when the peer runs as the packaged system
     /// service.
     public static final String SERVICE_ADVICE =
             "If the peer runs as a service, use sudo, or join the group epmesh.";
 
-    private static final String NAME_THE_FILE = "with --operator-file or EPMESH_OPERATOR_FILE.";
-    private static final String NO_TOKEN = "not allowed without the operator's token";
-    private static final String OTHER_USER =
-            "not allowed for this user, only for root and the peer's own user. Use sudo, or give"
-                    + " the peer a token in operator-file, and name that file "
-                    + NAME_THE_FILE;
-    private static final String UNKNOWN_USER =
-            "not allowed, because the peer cannot tell which user has connected. Give the peer a"
-                    + " token in operator-file, and name that file "
-                    + NAME_THE_FILE;
-
+    private static final int MIN_BYTES = 16;
     private static final int MAX_BYTES = 4_096;
     private static final String TOKEN_PATTERN = "[!-~]{16,256}";
     private static final Set<PosixFilePermission> WORLD_ACCESS =
             Set.of(PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE);
 
     private final String token;
+    private final Path file;
 
-    /// The refusal for a client that lacks the token.
-    private final String withoutToken;
+    /// Whether the peer has created the token, and so only its user can read the file.
+    private final boolean isOwn;
 
-    private Operator(String token, String withoutToken) {
+    private boolean isSaved; // guarded by this
+
+    private Operator(String token, Path file, boolean isOwn) {
         this.token = token;
-        this.withoutToken = withoutToken;
+        this.file = file.toAbsolutePath();
+        this.isOwn = isOwn;
+        this.isSaved = !isOwn;
     }
 
-    /// Writes a new token to a file that only this user can read. It takes the place of [#BY_USER]
-    /// on a system that does not reveal a client's user.
-    public static Operator create(Path file) throws IOException {
-        String token = UUID.randomUUID().toString();
-        AtomicFile.write(file, token + "\n", PosixFilePermissions.fromString("rw-------"));
-        return new Operator(
-                token,
-                "%s, because the peer cannot tell users apart on this system. As root or the"
-                                .formatted(NO_TOKEN)
-                        + " peer's user, name %s %s"
-                                .formatted(file.toAbsolutePath(), NAME_THE_FILE));
+    /// Creates a new token, which [#save] writes to the file.
+    public static Operator create(Path file) {
+        return new Operator(UUID.randomUUID().toString(), file, true);
+    }
+
+    /// Writes a new token to its file, which only this user can read. Does nothing once that has
+    /// succeeded, so a peer calls it whenever a client needs the file.
+    ///
+    /// @return why it has failed, and what to do
+    public synchronized Optional<String> save() {
+        try {
+            if (!isSaved) {
+                Files.deleteIfExists(file); // first, so that a full disk has room
+                AtomicFile.write(file, token + "\n", PosixFilePermissions.fromString("rw-------"));
+                isSaved = true;
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(
+                    ("the peer cannot write its token to %s (%s), so it refuses changes. Repair"
+                                    + " its data-dir, or set operator-file.")
+                            .formatted(file, FileErrors.reason(e)));
+        }
     }
 
     /// Reads the token from a file that only its owner and group can read or write. A token has 16
@@ -99,39 +101,50 @@ public final class Operator {
                     "contains no valid token (expected: 16 to 256 printable ASCII characters"
                             + " without white space)");
         }
-        return new Operator(
-                text.strip(),
-                "%s. Name the peer's operator-file %s %s"
-                        .formatted(NO_TOKEN, NAME_THE_FILE, SERVICE_ADVICE));
+        return new Operator(text.strip(), file, false);
+    }
+
+    /// Reads the file that a listener has named; empty if this user gets no token from it. A file
+    /// of the kernel has no size, and is not opened, since reading it could have an effect.
+    public static Optional<Operator> find(String file) {
+        try {
+            Path path = Path.of(file);
+            return Files.size(path) < MIN_BYTES ? Optional.empty() : Optional.of(read(path));
+        } catch (IOException | InvalidPathException _) {
+            return Optional.empty(); // the peer's refusal of the change says what to do
+        }
     }
 
     private static IOException unusable(Path file, String why) {
         return new IOException("operator-file: %s: %s".formatted(file, why));
     }
 
-    /// Returns why a client may not write, and what to do about it; empty if it may. All wrong
-    /// tokens take the same time to reject.
-    ///
-    /// @param presented the client's token; empty if it has none
-    /// @param user asked only if the peer has no token
-    public Optional<String> refusal(String presented, Supplier<ClientUser> user) {
-        if (hasToken()) {
-            return MessageDigest.isEqual(digest(token), digest(presented))
-                    ? Optional.empty()
-                    : Optional.of(withoutToken);
+    /// Whether a text is the token. All wrong tokens take the same time to reject.
+    public boolean admits(String presented) {
+        return MessageDigest.isEqual(digest(token), digest(presented));
+    }
+
+    /// {@return the answer to a session without the token} The Erlang client knows its first words.
+    public String refusal() {
+        String advice =
+                " Changes cannot pass a forwarded port, and a client of 0.10.0 needs that file in"
+                        + " EPMESH_OPERATOR_FILE."; // COMPAT(0.10.0)
+        if (!isOwn) {
+            return "not allowed without the operator's token, which is in %s. %s%s"
+                    .formatted(file, SERVICE_ADVICE, advice);
         }
-        return switch (user.get()) {
-            case ROOT_OR_OWN -> Optional.empty();
-            case OTHER -> Optional.of(OTHER_USER);
-            case UNKNOWN -> Optional.of(UNKNOWN_USER);
-        };
+        return save().map(problem -> "not allowed: " + problem)
+                .orElse(
+                        ("not allowed for this user, only for root and the peer's own user, who can"
+                                        + " read the token in %s. Use sudo, or give the peer an"
+                                        + " operator-file that others can read.%s")
+                                .formatted(file, advice));
     }
 
-    public boolean hasToken() {
-        return !token.isEmpty();
+    public Path file() {
+        return file;
     }
 
-    /// {@return the token; empty if not needed}
     public String token() {
         return token;
     }

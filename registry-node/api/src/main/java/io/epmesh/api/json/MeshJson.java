@@ -163,6 +163,7 @@ public final class MeshJson {
         json.writeStringProperty("when", mapping.when().toString());
         array(json, "conflicts", mapping.conflicts(), MeshJson::losingWrite);
         json.writeBooleanProperty("override", mapping.override());
+        json.writeBooleanProperty("member", mapping.member());
         target(json, mapping.target());
         json.writeEndObject();
     }

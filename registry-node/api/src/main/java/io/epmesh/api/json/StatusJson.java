@@ -3,6 +3,7 @@ package io.epmesh.api.json;
 import io.epmesh.api.disk.UnwrittenFile;
 import io.epmesh.api.report.ConfigurationProblem;
 import io.epmesh.api.report.DivergenceTimes;
+import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Status;
 import io.epmesh.gossip.discovery.JoinProblem;
 import java.io.OutputStream;
@@ -18,19 +19,14 @@ public final class StatusJson {
 
     /// Writes the status together with the queried peer's own state.
     ///
-    /// @param joined whether the queried peer has joined its mesh
+    /// @param own the readiness of the queried peer; most of its lists are omitted if empty
     /// @param orphaned the dead peers, see [Status#orphaned]
-    /// @param unwritten the files that the peer cannot write; omitted if empty
-    /// @param configurationProblems the configuration problems of the peer's nodes; omitted if
-    ///   empty, for the same reason
     public static void write(
             OutputStream out,
             String meshName,
             Status status,
-            boolean joined,
-            List<Status.PeerRef> orphaned,
-            List<UnwrittenFile> unwritten,
-            List<ConfigurationProblem> configurationProblems) {
+            Readiness own,
+            List<Status.PeerRef> orphaned) {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
             json.writeStringProperty("self", status.self());
@@ -39,14 +35,20 @@ public final class StatusJson {
             MeshJson.array(json, "silent", status.silent(), StatusJson::peerRef);
             divergence(json, status.divergence());
             MeshJson.array(json, "orphaned", orphaned, StatusJson::peerRef);
-            json.writeBooleanProperty("joined", joined);
+            json.writeBooleanProperty("joined", own.joined());
             MeshJson.array(json, "joinProblems", status.joinProblems(), StatusJson::problem);
-            if (!unwritten.isEmpty()) {
-                MeshJson.array(json, "unwritten", unwritten, StatusJson::file);
+            if (!own.unwritten().isEmpty()) {
+                MeshJson.array(json, "unwritten", own.unwritten(), StatusJson::file);
             }
-            if (!configurationProblems.isEmpty()) {
+            if (!own.configurationProblems().isEmpty()) {
                 MeshJson.array(
-                        json, "mistakes", configurationProblems, StatusJson::configurationProblem);
+                        json,
+                        "mistakes",
+                        own.configurationProblems(),
+                        StatusJson::configurationProblem);
+            }
+            if (!own.setAside().isEmpty()) {
+                MeshJson.array(json, "setAside", own.setAside(), JsonGenerator::writeString);
             }
             json.writeStringProperty("mesh", meshName);
             json.writeEndObject();

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 /// @param configurationProblems the configuration problems that keep the peer's nodes from
 ///   connecting
 /// @param writerIds how many writer ids the mesh has used
+/// @param setAside the files with the mappings of meshes that the peer is no longer in
 public record Readiness(
         boolean joined,
         List<JoinProblem> problems,
@@ -28,11 +29,13 @@ public record Readiness(
         List<RefusedNode> refused,
         boolean hostIsNew,
         List<ConfigurationProblem> configurationProblems,
-        int writerIds) {
+        int writerIds,
+        List<String> setAside) {
     public Readiness {
         problems = List.copyOf(problems);
         unwritten = List.copyOf(unwritten);
         refused = List.copyOf(refused);
+        setAside = List.copyOf(setAside);
         configurationProblems = List.copyOf(configurationProblems);
     }
 
@@ -47,7 +50,8 @@ public record Readiness(
                 nodes,
                 hostIsNew,
                 configurationProblems,
-                writerIds);
+                writerIds,
+                setAside);
     }
 
     /// {@return whether the peer has joined, and the nodes of other hosts can resolve its host}

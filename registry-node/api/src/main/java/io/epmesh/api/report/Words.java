@@ -2,6 +2,7 @@ package io.epmesh.api.report;
 
 import io.epmesh.base.system.ShellLine;
 import io.epmesh.names.FullName;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -54,5 +55,15 @@ public final class Words {
             return time.toMinutes() + " min";
         }
         return time.toDays() < 2 ? time.toHours() + " h" : time.toDays() + " d";
+    }
+
+    /// Describes a file of [Readiness#setAside].
+    public static String setAside(String file) {
+        return "the mappings of a former mesh are set aside in " + Path.of(file).getParent();
+    }
+
+    public static String setAsideAdvice(String file) {
+        return "if this mesh needs them, run %s. Then delete that directory"
+                .formatted(ShellLine.advice("epmesh mappings import", file));
     }
 }

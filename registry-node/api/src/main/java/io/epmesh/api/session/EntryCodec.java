@@ -207,7 +207,8 @@ final class EntryCodec {
                 .list(readiness.refused(), EntryCodec::refused)
                 .bool(readiness.hostIsNew())
                 .list(readiness.configurationProblems(), EntryCodec::configurationProblem)
-                .u32(readiness.writerIds());
+                .u32(readiness.writerIds())
+                .list(readiness.setAside(), FieldWriter::string);
     }
 
     static Readiness readiness(FieldReader in) {
@@ -220,7 +221,9 @@ final class EntryCodec {
                 in.list("refused", EntryCodec::refused),
                 in.bool("hostIsNew"),
                 in.list("configurationProblems", EntryCodec::configurationProblem),
-                (int) in.u32("writerIds"));
+                (int) in.u32("writerIds"),
+                // COMPAT(0.10.0): its answer ends here.
+                in.hasMore() ? in.list("setAside", it -> it.string("file")) : List.of());
     }
 
     static void configurationProblem(FieldWriter out, ConfigurationProblem it) {

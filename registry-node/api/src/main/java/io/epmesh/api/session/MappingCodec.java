@@ -13,11 +13,26 @@ import java.util.Optional;
 /// Every layout in which a session carries a mapping. The order of the fields differs between them,
 /// and is fixed by the protocol.
 final class MappingCodec {
+    /// The flags of a change in a batch.
+    private static final int OVERRIDE = 1;
+
+    private static final int MEMBER = 2;
+
     private MappingCodec() {}
 
     /// The body of a request for one mapping, whose type says whether it is an override.
     static Codec<SentMapping> single(boolean override) {
-        return new Codec<>(MappingCodec::head, in -> head(in, override));
+        return new Codec<>(
+                (out, it) -> head(out, it).bool(it.value().member()), in -> single(in, override));
+    }
+
+    private static SentMapping single(FieldReader in, boolean override) {
+        SentMapping head = head(in);
+        // COMPAT(0.10.0): its request ends here.
+        boolean member = in.hasMore() && in.bool("member");
+        return new SentMapping(
+                head.node(),
+                new MappingValue(head.value().host(), head.value().port(), override, member));
     }
 
     static void late(FieldWriter out, MappingCalls.AddLate late) {
@@ -25,7 +40,7 @@ final class MappingCodec {
     }
 
     static MappingCalls.AddLate late(FieldReader in) {
-        return new MappingCalls.AddLate(head(in, false), in.time("made"));
+        return new MappingCalls.AddLate(head(in), in.time("made"));
     }
 
     static void change(FieldWriter out, MappingBatch.Change change) {
@@ -36,8 +51,12 @@ final class MappingCodec {
                                 fields.optional(it.value().host(), FieldWriter::string)
                                         .string(it.address().orElseThrow())
                                         .u16(it.value().port())
-                                        .bool(it.value().override())
+                                        .u8(flags(it.value()))
                                         .optional(it.target(), (f, target) -> target.write(f)));
+    }
+
+    private static int flags(MappingValue value) {
+        return (value.override() ? OVERRIDE : 0) | (value.member() ? MEMBER : 0);
     }
 
     static MappingBatch.Change change(FieldReader in) {
@@ -48,7 +67,10 @@ final class MappingCodec {
     private static SentMapping put(String node, FieldReader in) {
         Optional<String> host = host(in);
         String address = in.string("address");
-        MappingValue value = new MappingValue(host, in.u16("port"), in.bool("override"));
+        int port = in.u16("port");
+        int flags = in.u8("flags");
+        MappingValue value =
+                new MappingValue(host, port, (flags & OVERRIDE) != 0, (flags & MEMBER) != 0);
         return new SentMapping(
                 node, value, Optional.of(address), in.optional("target", MappingTarget::read));
     }
@@ -63,6 +85,7 @@ final class MappingCodec {
                     .time(mapping.when())
                     .list(mapping.conflicts(), MappingCodec::losingWrite);
             mapping.target().write(fields.bool(mapping.override()));
+            fields.bool(mapping.member());
         });
     }
 
@@ -79,9 +102,13 @@ final class MappingCodec {
                     Instant when = f.time("when");
                     List<MappingEntry.LosingWrite> conflicts =
                             f.list("conflicts", MappingCodec::losingWrite);
-                    MappingValue value = new MappingValue(host, port, f.bool("override"));
-                    return new MappingEntry(
-                            node, value, address, writer, when, conflicts, MappingTarget.read(f));
+                    boolean override = f.bool("override");
+                    MappingTarget target = MappingTarget.read(f);
+                    // COMPAT(0.10.0): its record ends here, and all its mappings admit their
+                    // address.
+                    boolean member = !f.hasMore() || f.bool("member");
+                    MappingValue value = new MappingValue(host, port, override, member);
+                    return new MappingEntry(node, value, address, writer, when, conflicts, target);
                 });
     }
 
@@ -111,9 +138,9 @@ final class MappingCodec {
                 .u16(it.value().port());
     }
 
-    private static SentMapping head(FieldReader in, boolean override) {
+    private static SentMapping head(FieldReader in) {
         return new SentMapping(
-                in.string("node"), new MappingValue(host(in), in.u16("port"), override));
+                in.string("node"), new MappingValue(host(in), in.u16("port"), false));
     }
 
     private static Optional<String> host(FieldReader in) {

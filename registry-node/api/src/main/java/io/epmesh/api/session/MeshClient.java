@@ -1,5 +1,6 @@
 package io.epmesh.api.session;
 
+import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.report.Readiness;
@@ -18,7 +19,6 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -51,8 +51,7 @@ public final class MeshClient implements AutoCloseable {
     private long lastRequest;
     private Optional<Staleness> warning = Optional.empty();
 
-    private MeshClient(
-            String where, Socket socket, long deadline, String token, LongSupplier nanoTime)
+    private MeshClient(String where, Socket socket, long deadline, LongSupplier nanoTime)
             throws IOException, MeshClientException {
         this.where = where;
         this.socket = socket;
@@ -60,33 +59,21 @@ public final class MeshClient implements AutoCloseable {
         this.deadline = Optional.of(deadline);
         this.in = new DataInputStream(new DeadlineStream(socket, () -> this.deadline, nanoTime));
         long start = nanoTime.getAsLong();
-        this.welcome = handshake(isOnThisHost() ? token : "");
+        this.welcome = handshake();
         this.roundTrip = nanoTime.getAsLong() - start;
     }
 
-    /// Opens a session without the operator's token.
+    /// Opens a session, which can read.
     ///
     /// @param host name or address literal
     /// @param port EPMD port of the peer, 1..65535
     /// @param timeout for this and all later requests together
     public static MeshClient connect(String host, int port, Duration timeout)
             throws MeshClientException {
-        return connect(host, port, timeout, "");
+        return connect(host, port, timeout, System::nanoTime);
     }
 
-    /// Opens a session.
-    ///
-    /// @param host name or address literal
-    /// @param port EPMD port of the peer, 1..65535
-    /// @param timeout for this and all later requests together
-    /// @param token the operator's token, sent only to peers on this host; empty: none
-    public static MeshClient connect(String host, int port, Duration timeout, String token)
-            throws MeshClientException {
-        return connect(host, port, timeout, token, System::nanoTime);
-    }
-
-    public static MeshClient connect(
-            String host, int port, Duration timeout, String token, LongSupplier nanoTime)
+    public static MeshClient connect(String host, int port, Duration timeout, LongSupplier nanoTime)
             throws MeshClientException {
         String where = HostPort.text(host, port);
         long deadline = nanoTime.getAsLong() + timeout.toNanos();
@@ -106,7 +93,7 @@ public final class MeshClient implements AutoCloseable {
                             + " with --epmd-port or EPMESH_PEER.");
         }
         try {
-            return new MeshClient(where, socket, deadline, token, nanoTime);
+            return new MeshClient(where, socket, deadline, nanoTime);
         } catch (SocketTimeoutException e) {
             discard(socket);
             throw new MeshClientException.Unreachable(
@@ -120,6 +107,28 @@ public final class MeshClient implements AutoCloseable {
         } catch (MeshClientException e) {
             discard(socket);
             throw e;
+        }
+    }
+
+    /// Gets the right to write by [TokenCalls], if this user has the peer's token. If not, the peer
+    /// will refuse the first change, and say why.
+    ///
+    /// @param given the token that the user has named; empty: that in the file which the peer names
+    public void authorize(Optional<Operator> given) throws MeshClientException {
+        TokenCalls.Challenge challenge;
+        try {
+            challenge = ask(TokenCalls.CHALLENGE, Nothing.NOTHING);
+        } catch (MeshClientException.Refused e) {
+            throw new MeshClientException.Refused("refused: " + e.getMessage());
+        }
+        Optional<Operator> operator = given.or(() -> Operator.find(challenge.file()));
+        if (operator.isPresent()) {
+            InetSocketAddress own = (InetSocketAddress) socket.getLocalSocketAddress();
+            var terms =
+                    new TokenCalls.Terms(operator.get().token(), challenge.nonce(), own, address());
+            if (TokenCalls.isSame(terms.peersProof(), challenge.proof())) {
+                var _ = ask(TokenCalls.PROVE, terms.clientsProof());
+            }
         }
     }
 
@@ -295,16 +304,11 @@ public final class MeshClient implements AutoCloseable {
         discard(socket);
     }
 
-    private boolean isOnThisHost() {
-        InetAddress peer = socket.getInetAddress();
-        return peer.isLoopbackAddress() || peer.equals(socket.getLocalAddress());
-    }
-
-    private Welcome handshake(String token) throws IOException, MeshClientException {
+    private Welcome handshake() throws IOException, MeshClientException {
         SessionHello hello =
                 socket.getInetAddress().isLoopbackAddress()
-                        ? SessionHello.of(token)
-                        : SessionHello.of(token).overNetwork();
+                        ? SessionHello.of("")
+                        : SessionHello.of("").overNetwork();
         socket.getOutputStream().write(MeshCodec.encodeHello(hello));
         Frame frame = read();
         if (frame.type() == Frame.ERROR) {

@@ -9,6 +9,11 @@ public abstract sealed class MeshClientException extends Exception {
     }
 
     static MeshClientException of(Failure failure) {
+        if (failure.code() == ErrorCode.UNKNOWN_TYPE.number()) {
+            return new Refused(
+                    "the peer is older than this command, and does not know the request. Upgrade"
+                            + " the peer, and restart it");
+        }
         return failure.code() == ErrorCode.INTERNAL.number()
                 ? new Bug(failure.text())
                 : new Refused(failure.text());

@@ -8,6 +8,7 @@ public enum Rights {
     /// A client on this host. It may also see the configuration.
     LOCAL,
 
-    /// A client on this host that [io.epmesh.api.config.Operator] admits. It may also write.
+    /// A client on this host that has shown by [TokenCalls] that it has the token. It may also
+    /// write.
     OPERATOR
 }

@@ -5,7 +5,7 @@ package io.epmesh.api.session;
 /// @param minVersion lowest protocol version that it speaks, 0..65535
 /// @param maxVersion highest protocol version that it speaks, 0..65535
 /// @param node its full node name; empty: not a node
-/// @param token proof that it may write; empty: none
+/// @param token COMPAT(0.10.0): the operator's token, from its clients; otherwise empty
 /// @param features bits: [#STOP_QUERY], [#OVER_NETWORK] and [#DELAYS]
 public record SessionHello(
         int minVersion, int maxVersion, String node, String token, long features) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.epmesh.base.system.ClientUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,18 +30,13 @@ class OperatorTest {
         Operator operator = Operator.read(file("  " + TOKEN + "\n", permissions));
 
         assertThat(operator.token()).isEqualTo(TOKEN);
-        assertThat(operator.refusal(TOKEN, () -> ClientUser.OTHER)).isEmpty();
+        assertThat(operator.admits(TOKEN)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "0123456789abcde", "0123456789abcdef0", "0123456789abcdeg"})
-    void refusal_anotherToken_appliesToRootToo(String presented) throws IOException {
-        assertThat(
-                        Operator.read(file(TOKEN, "rw-------"))
-                                .refusal(presented, () -> ClientUser.ROOT_OR_OWN))
-                .get()
-                .asString()
-                .contains("without the operator's token");
+    void admits_anotherToken_isFalse(String presented) throws IOException {
+        assertThat(Operator.read(file(TOKEN, "rw-------")).admits(presented)).isFalse();
     }
 
     @Test
@@ -51,29 +45,32 @@ class OperatorTest {
 
         Operator operator = Operator.create(file);
 
+        assertThat(operator.save()).isEmpty();
         assertThat(Files.getPosixFilePermissions(file))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThat(operator.refusal(Operator.read(file).token(), () -> ClientUser.UNKNOWN))
-                .isEmpty();
-        assertThat(operator.refusal(TOKEN, () -> ClientUser.UNKNOWN))
-                .get()
-                .asString()
+        assertThat(operator.admits(Operator.read(file).token())).isTrue();
+        assertThat(operator.admits(TOKEN)).isFalse();
+        assertThat(operator.refusal())
                 .contains(file.toString(), "EPMESH_OPERATOR_FILE")
                 .doesNotContain(operator.token());
     }
 
+    @Test
+    void save_directoryIsMissing_isReported_andSucceedsOnceItExists() throws IOException {
+        Path file = directory.resolve("data/operator");
+        Operator operator = Operator.create(file);
+
+        assertThat(operator.refusal()).contains("cannot write its token to " + file);
+        Files.createDirectory(file.getParent());
+
+        assertThat(operator.save()).isEmpty();
+        assertThat(operator.admits(Operator.read(file).token())).isTrue();
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"", TOKEN})
-    void refusal_withoutAFile_dependsOnlyOnTheUser(String presented) {
-        assertThat(Operator.BY_USER.refusal(presented, () -> ClientUser.ROOT_OR_OWN)).isEmpty();
-        assertThat(Operator.BY_USER.refusal(presented, () -> ClientUser.OTHER))
-                .get()
-                .asString()
-                .contains("Use sudo", "operator-file");
-        assertThat(Operator.BY_USER.refusal(presented, () -> ClientUser.UNKNOWN))
-                .get()
-                .asString()
-                .contains("cannot tell which user", "operator-file");
+    @ValueSource(strings = {"", "/", "/dev/zero", "/proc/self/environ", "a\0b", "/nowhere"})
+    void find_whatIsNoTokenFile_isEmpty(String named) {
+        assertThat(Operator.find(named)).isEmpty();
     }
 
     @ParameterizedTest

@@ -50,6 +50,11 @@ public abstract class CallTableTest {
         return false;
     }
 
+    /// The same as [#isOlderAnswer], for a request.
+    protected boolean isOlderRequest(String name, int missing) {
+        return false;
+    }
+
     protected List<String> requests() {
         return List.copyOf(requests.keySet());
     }
@@ -91,8 +96,12 @@ public abstract class CallTableTest {
         Frame whole = request.encode(1);
         for (int length = 0; length < whole.body().remaining(); length++) {
             Frame cut = new Frame(whole.type(), 1, whole.body().duplicate().limit(length).slice());
-            assertThatExceptionOfType(MalformedException.class)
-                    .isThrownBy(() -> request.call().decodeRequest(cut));
+            if (isOlderRequest(name, whole.body().remaining() - length)) {
+                assertThat(request.call().decodeRequest(cut)).isEqualTo(request.arguments());
+            } else {
+                assertThatExceptionOfType(MalformedException.class)
+                        .isThrownBy(() -> request.call().decodeRequest(cut));
+            }
         }
     }
 

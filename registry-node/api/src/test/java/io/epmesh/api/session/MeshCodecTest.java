@@ -24,6 +24,7 @@ import io.epmesh.names.watch.NameUpdate;
 import io.epmesh.names.watch.NameVersion;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -88,6 +89,8 @@ class MeshCodecTest extends CallTableTest {
                                                     List.of(
                                                             MappingBatch.Change.removal(
                                                                     FullName.parse("c@d")))))),
+                            Map.entry("challenge", Request.of(TokenCalls.CHALLENGE)),
+                            Map.entry("prove", Request.of(TokenCalls.PROVE, "ab")),
                             Map.entry("leave", Request.of(PeerCalls.LEAVE)),
                             Map.entry("config", Request.of(PeerCalls.CONFIG)),
                             Map.entry("ping", Request.of(PeerCalls.PING)),
@@ -172,6 +175,11 @@ class MeshCodecTest extends CallTableTest {
                             Map.entry(
                                     "lookup-nothing",
                                     Answered.of(NameCalls.LOOKUP, Optional.empty())),
+                            Map.entry(
+                                    "challenge",
+                                    Answered.of(
+                                            TokenCalls.CHALLENGE,
+                                            new TokenCalls.Challenge("/t", "n", "ab"))),
                             Map.entry("reservation", Answered.of(NameCalls.RESERVATION, true)),
                             Map.entry(
                                     "peers",
@@ -277,6 +285,32 @@ class MeshCodecTest extends CallTableTest {
 
     MeshCodecTest() {
         super(REQUESTS, ANSWERS);
+    }
+
+    /// COMPAT(0.10.0)
+    @Override
+    protected boolean isOlderAnswer(String name, int missing) {
+        return name.equals("readiness") && missing == Integer.BYTES;
+    }
+
+    /// COMPAT(0.10.0)
+    @Override
+    protected boolean isOlderRequest(String name, int missing) {
+        return name.startsWith("add-mapping") && missing == 1;
+    }
+
+    /// The Erlang client's tests have the same values.
+    @Test
+    void tokenProofs_haveTheKnownValues() {
+        var terms =
+                new TokenCalls.Terms(
+                        "0123456789abcdef",
+                        "nonce",
+                        new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 50_000),
+                        new InetSocketAddress(InetAddress.ofLiteral("::1"), 4369));
+
+        assertThat(terms.peersProof()).isEqualTo("d2d17f90ecbd0fb8bd4f11d0846ac190");
+        assertThat(terms.clientsProof()).isEqualTo("632c5e6e4fb70b6c2cefa38b4e1ff744");
     }
 
     @Test

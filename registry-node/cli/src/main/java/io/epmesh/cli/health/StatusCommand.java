@@ -52,13 +52,7 @@ public record StatusCommand(PeerOptions peer) implements Command {
                 case JSON ->
                         peer.json(out ->
                                 StatusJson.write(
-                                        out,
-                                        client.welcome().mesh(),
-                                        status,
-                                        own.joined(),
-                                        orphaned,
-                                        own.unwritten(),
-                                        own.configurationProblems()));
+                                        out, client.welcome().mesh(), status, own, orphaned));
             }
             return status.converged() ? ExitCode.OK : ExitCode.NO;
         });

@@ -152,6 +152,8 @@ record StatusSummary(
                                 .map(it -> it + ": " + SoftwareVersion.UPGRADE_ADVICE),
                         KeyDifferences.of(peers).stream(),
                         own.unwritten().stream().map(UnwrittenFile::sentence),
+                        own.setAside().stream()
+                                .map(it -> Words.setAside(it) + ": " + Words.setAsideAdvice(it)),
                         own.configurationProblems().stream().map(ConfigurationProblem::sentence))
                 .flatMap(it -> it)
                 .map(StatusSummary::problem)

@@ -37,6 +37,7 @@ public final class AddNodeCommand implements Command {
     private String node = "";
     private String endpoint = "";
     private boolean override;
+    private boolean member;
     private boolean hidesRegistration;
 
     public AddNodeCommand(PeerOptions peer) {
@@ -50,6 +51,10 @@ public final class AddNodeCommand implements Command {
                         List.of("--override"),
                         "other hosts use the mapping even while the node is registered",
                         () -> override = true)
+                .flag(
+                        List.of("--member"),
+                        "the node has the client but no peer, so its address may read the mesh",
+                        () -> member = true)
                 .operand("NODE", "full name, such as b@host", text -> node = text)
                 .operand(
                         "[HOST:]PORT",
@@ -87,7 +92,7 @@ public final class AddNodeCommand implements Command {
         try {
             Optional<NodeEntry> found = client.lookup(name.toString());
             if (found.isPresent() && found.get().source() == NodeEntry.Source.MAPPING) {
-                return reach(client).advice(found.get(), hidesRegistration).stream()
+                return reach(client).advice(found.get(), hidesRegistration || member).stream()
                                 .map(line -> "\n" + line)
                                 .collect(Collectors.joining())
                         + refusalNote(found.get());
@@ -100,8 +105,7 @@ public final class AddNodeCommand implements Command {
                     + Table.printable(String.valueOf(e.getMessage()))
                     + "\n"
                     + MappingReach.USE_CLIENT
-                    + "\n"
-                    + MappingReach.hiddenNote(name);
+                    + (member ? "" : "\n" + MappingReach.hiddenNote(name));
         }
     }
 
@@ -169,7 +173,7 @@ public final class AddNodeCommand implements Command {
                 Arguments.checked(() ->
                         new MappingRequest(
                                 name,
-                                new MappingValue(address.host(), port, override),
+                                new MappingValue(address.host(), port, override, member),
                                 Optional.empty()));
         return peer.write(
                 (client, _) ->

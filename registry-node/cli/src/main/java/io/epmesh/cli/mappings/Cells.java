@@ -20,7 +20,8 @@ final class Cells {
 
     private static final Pattern WORD = Pattern.compile("[^\\s,;" + QUOTES + "]+");
     private static final Pattern COMMENT = Pattern.compile("(^|[\\s,;" + QUOTES + "])[#%].*");
-    private static final Pattern SEMICOLON_COMMENT = Pattern.compile("\\s;(?!\\s*--override).*");
+    private static final Pattern SEMICOLON_COMMENT =
+            Pattern.compile("\\s;(?!\\s*--(?:override|member)).*");
     private static final Pattern SEMICOLON_SEPARATES = Pattern.compile("[\\s,]*+[^\\s,;]++\\s*+;");
     private static final Pattern EDGES =
             Pattern.compile("^[\\s%1$s]+|(?<![\\s%1$s])[\\s%1$s]++$".formatted(QUOTES));

@@ -52,7 +52,8 @@ final class ListEntry {
                 new MappingValue(
                         hosts.stream().filter(it -> !address.equals(Optional.of(it))).findFirst(),
                         ports.getFirst(),
-                        override(fields.getOrDefault(Column.OVERRIDE, "no"))),
+                        flag("override", fields.getOrDefault(Column.OVERRIDE, "no")),
+                        flag("member", fields.getOrDefault(Column.MEMBER, "no"))),
                 address);
     }
 
@@ -89,13 +90,16 @@ final class ListEntry {
         return literals.getFirst();
     }
 
-    private static boolean override(String text) {
+    private static boolean flag(String name, String text) {
+        if (text.equalsIgnoreCase("--" + name)) {
+            return true;
+        }
         return switch (text.toLowerCase(Locale.ROOT)) {
-            case "true", "yes", "on", "1", "--override" -> true;
+            case "true", "yes", "on", "1" -> true;
             case "false", "no", "off", "0" -> false;
             default ->
                     throw new IllegalArgumentException(
-                            "override: '%.80s' (expected: yes, no or nothing)".formatted(text));
+                            "%s: '%.80s' (expected: yes, no or nothing)".formatted(name, text));
         };
     }
 }

@@ -101,11 +101,7 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
     Map<Column, String> fields(String row) {
         List<String> cells = new ArrayList<>(separator == ' ' ? Cells.words(row) : cells(row));
         Map<Column, String> fields = new EnumMap<>(Column.class);
-        if (!cells.isEmpty()
-                && cells.getLast().equals("--override")
-                && count(Column.OVERRIDE) == 0) {
-            fields.put(Column.OVERRIDE, cells.removeLast());
-        }
+        Column.takeFlags(cells, columns, fields);
         checkCount(cells.size());
         for (int i = 0; i < Math.min(cells.size(), columns.size()); i++) {
             if (columns.get(i) == Column.UNKNOWN) {
@@ -151,7 +147,7 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
             List<Column> missing = columns.subList(count, columns.size());
             fits =
                     missing.stream().allMatch(Column::isIgnored)
-                            || (missing.equals(List.of(Column.OVERRIDE))
+                            || (missing.equals(columns.stream().filter(Column::isFlag).toList())
                                     && columns.stream().noneMatch(Column::isIgnored));
         } else {
             fits = count > 1;

@@ -49,13 +49,15 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
                     "address",
                     "port",
                     "override",
+                    "member",
+                    "when",
                     "writer",
                     "target.address",
                     "target.host",
                     "target.peer",
                     "target.loopback",
                     "target.second");
-    private static final Set<String> IGNORED = Set.of("name", "when", "conflicts");
+    private static final Set<String> IGNORED = Set.of("name", "conflicts");
 
     /// @param position see [Diagnostic]
     /// @param writer the host on which an exported mapping was added
@@ -69,7 +71,7 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
     enum Detail {
         FULL,
         /// Only the address and port, as in the dashboard's CSV, which lacks the original host
-        /// argument and `override`.
+        /// argument, `override` and `member`.
         ENDPOINT
     }
 
@@ -199,19 +201,16 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         // repeats the name's host part. In an entry without `address`, `host` is the target host.
         String host = fields.getOrDefault("given", address.isEmpty() ? fields.get("host") : null);
         String port = checked("port", fields.getOrDefault("port", ""), "[0-9]{1,9}", "1..65535");
-        String override =
-                checked(
-                        "override",
-                        fields.getOrDefault("override", "false"),
-                        "true|false",
-                        "true or false");
         MappingRequest request =
                 new MappingRequest(
                         node,
                         new MappingValue(
                                 Optional.ofNullable(host),
                                 Integer.parseInt(port),
-                                Boolean.parseBoolean(override)),
+                                flag(fields, "override", false),
+                                // An export of 0.10.0 or older has mappings that admitted their
+                                // addresses.
+                                flag(fields, "member", fields.containsKey("when"))),
                         address,
                         target(fields));
         return new Row(
@@ -219,6 +218,11 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
                 unlessEdited(request),
                 Optional.ofNullable(fields.get("writer")),
                 Detail.FULL);
+    }
+
+    private static boolean flag(Map<String, String> fields, String name, boolean byDefault) {
+        String text = fields.getOrDefault(name, String.valueOf(byDefault));
+        return Boolean.parseBoolean(checked(name, text, "true|false", "true or false"));
     }
 
     private static Optional<MappingTarget> target(Map<String, String> fields) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads a hand-written list: lines of `NODE [HOST:]PORT`, or tables with a [ListHeader]. Not
 /// reusable or thread-safe.
 final class MappingList {
-    private static final String FORM = "NODE [HOST:]PORT [--override]";
+    private static final String FORM = "NODE [HOST:]PORT [--override] [--member]";
     private static final int MAX_LINE_LENGTH = 65_536;
     private static final int MAX_LINES_OF_A_ROW = 100;
 
@@ -159,9 +159,7 @@ final class MappingList {
                             .formatted(text, FORM));
         }
         Map<Column, String> fields = new EnumMap<>(Column.class);
-        if (words.getLast().equals("--override")) {
-            fields.put(Column.OVERRIDE, words.removeLast());
-        }
+        Column.takeFlags(words, List.of(), fields);
         if (words.size() < 2 || words.size() > 3) {
             throw new IllegalArgumentException(
                     "'%.80s' (expected: %s, or a header that names the columns)"
@@ -186,7 +184,7 @@ final class MappingList {
             file.skipped().add(new Diagnostic(position, text));
         } else {
             boolean isFromDashboard =
-                    source.equals("mapping") && !fields.containsKey(Column.OVERRIDE);
+                    source.equals("mapping") && fields.keySet().stream().noneMatch(Column::isFlag);
             Detail detail = isFromDashboard ? Detail.ENDPOINT : Detail.FULL;
             file.rows().add(new Row(position, ListEntry.of(fields), Optional.empty(), detail));
         }

@@ -26,8 +26,8 @@ record MappingReach(List<Setting> settings, List<PeerEntry> peers, EpmdResolutio
     /// One line for each thing to do; none if any node can use the mapping as it is.
     ///
     /// @param mapping the entry that lookups return
-    /// @param overrides whether the mapping overrides the node's registration
-    List<String> advice(NodeEntry mapping, boolean overrides) {
+    /// @param findsOthers whether the node is known to be registered, or a member
+    List<String> advice(NodeEntry mapping, boolean findsOthers) {
         FullName node = mapping.node();
         int epmdPort = peers.stream().filter(PeerEntry::self).findFirst().orElseThrow().epmdPort();
         EpmdResolution resolution = new EpmdResolution(node, epmdPort, probes);
@@ -48,7 +48,7 @@ record MappingReach(List<Setting> settings, List<PeerEntry> peers, EpmdResolutio
                 lines.add(USE_FORWARD);
             }
         }
-        if (!overrides) {
+        if (!findsOthers) {
             lines.add(hiddenNote(node));
         }
         return List.copyOf(lines);

@@ -32,7 +32,15 @@ public record MappingsCommand(PeerOptions peer) implements Command {
             client.extendDeadline();
             List<MappingEntry> mappings = client.mappings();
             Table table =
-                    new Table("NODE", "ADDRESS", "GIVEN AS", "BY", "WHEN", "WINS OVER", "OVERRIDE");
+                    new Table(
+                            "NODE",
+                            "ADDRESS",
+                            "GIVEN AS",
+                            "BY",
+                            "WHEN",
+                            "WINS OVER",
+                            "OVERRIDE",
+                            "MEMBER");
             for (MappingEntry mapping : NaturalOrder.byNode(mappings, MappingEntry::node)) {
                 table.row(
                         mapping.node().toString(),
@@ -43,7 +51,8 @@ public record MappingsCommand(PeerOptions peer) implements Command {
                         mapping.conflicts().stream()
                                 .map(r -> NodeRows.endpoint(r.address(), r.port()))
                                 .collect(Collectors.joining(" ")),
-                        mapping.override() ? "yes" : "");
+                        mapping.override() ? "yes" : "",
+                        mapping.member() ? "yes" : "");
             }
             peer.print(table, out -> MeshJson.mappings(out, mappings));
             return ExitCode.OK;

@@ -34,7 +34,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A command that reads finds its peer as the Erlang client does: at `EPMESH_VIA`, on this host, or
 /// among those of `EPMESH_PEER`. Changes ignore `EPMESH_VIA`. A forwarded port looks like loopback,
-/// so they would send this host's token to another mesh, and `leave` would stop a server's peer.
+/// but leads to another host, whose peer takes no changes from here.
 public final class PeerOptions {
     private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -89,7 +88,7 @@ public final class PeerOptions {
                 .option(
                         "--operator-file",
                         "FILE",
-                        "file with the operator token, if the peer has one",
+                        "file with the token for changes (default: the one that the peer names)",
                         text -> operatorFile = text);
     }
 
@@ -118,7 +117,7 @@ public final class PeerOptions {
 
     /// Like [#query], but asks the peer that would get a change, in order to plan that change.
     public int preview(SessionAction action) throws IOException {
-        return withSession(() -> connectForChange(sources(), ""), action);
+        return withSession(() -> connectForChange(sources()), action);
     }
 
     /// Like [#query], but if the peer does not know a full name, uses another listed peer that
@@ -153,8 +152,8 @@ public final class PeerOptions {
             String node, List<EndpointArgument> choices, List<EndpointArgument> inTurn)
             throws MeshClientException {
         return node.contains("@") && choices.size() > 1
-                ? connect(bestInformed(choices, node), timing().session(), "")
-                : connect(inTurn, timing().session(), "");
+                ? connect(bestInformed(choices, node), timing().session())
+                : connect(inTurn, timing().session());
     }
 
     /// The first of the peers that know most about a node. Fails if none answers.
@@ -164,7 +163,7 @@ public final class PeerOptions {
         for (int i = 0; i < peers.size() && !answers.containsKey(Knowledge.UP); i++) {
             Duration timeout =
                     answers.isEmpty() ? timing().session() : timing().limit(OTHER_PEER_TIMEOUT);
-            try (MeshClient client = connect(peers.get(i), timeout, "")) {
+            try (MeshClient client = connect(peers.get(i), timeout)) {
                 answers.putIfAbsent(Knowledge.of(client.lookup(node)), peers.get(i));
             } catch (MeshClientException e) {
                 if (answers.isEmpty() && i == peers.size() - 1) {
@@ -288,11 +287,11 @@ public final class PeerOptions {
     /// Opens a session that only reads. It does not need the token, so none is read.
     public MeshClient connect() throws ConfigurationException, MeshClientException {
         if (!isForwarded()) {
-            return connect(peers(sources()).ownFirst(), timing().session(), "");
+            return connect(peers(sources()).ownFirst(), timing().session());
         }
         EndpointArgument port = EndpointArgument.ofForwardedPort(via(), sources());
         try {
-            return connect(port, timing().session(), "");
+            return connect(port, timing().session());
         } catch (MeshClientException.Unreachable | MeshClientException.NotEpmesh e) {
             throw new MeshClientException.Unreachable(
                     "no peer answers at EPMESH_VIA=%s. Forward that port to a running peer's EPMD"
@@ -315,22 +314,24 @@ public final class PeerOptions {
     ///
     /// @param timeout for the whole session
     public MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
-        return connect(peersRunningOrNot().ownOrAll(), timeout, "");
+        return connect(peersRunningOrNot().ownOrAll(), timeout);
     }
 
-    /// Opens a session with the token, if there is one. A package's launcher names the service's
-    /// token, which is the default of `EPMESH_OPERATOR_FILE` for users who can read it.
+    /// Opens a session that may write, if this user has the token.
     public MeshClient connectToWrite() throws ConfigurationException, MeshClientException {
-        Map<String, String> environment = new HashMap<>(terminal.environment());
-        String packaged = System.getProperty("epmesh.operator");
-        if (packaged != null && Files.isReadable(Path.of(packaged))) {
-            environment.putIfAbsent("EPMESH_OPERATOR_FILE", packaged);
+        Sources sources = sources();
+        Optional<Operator> token = namedToken(sources);
+        MeshClient client = connectForChange(sources);
+        try {
+            client.authorize(token);
+            return client;
+        } catch (MeshClientException e) {
+            client.close();
+            throw e;
         }
-        Sources sources = sources(environment);
-        return connectForChange(sources, token(sources));
     }
 
-    private MeshClient connectForChange(Sources sources, String token)
+    private MeshClient connectForChange(Sources sources)
             throws ConfigurationException, MeshClientException {
         String listed = terminal.environment().get("EPMESH_PEER");
         if (isForwarded() && !via().equals(listed) && !hasWarnedOfForwardedPort) {
@@ -339,14 +340,10 @@ public final class PeerOptions {
                     "warning: changes do not use EPMESH_VIA, so this command asks "
                             + (listed == null ? "this host's peer" : "EPMESH_PEER"));
         }
-        return connect(peers(sources).ownFirst(), timing().session(), token);
+        return connect(peers(sources).ownFirst(), timing().session());
     }
 
     public Sources sources() throws ConfigurationException {
-        return sources(terminal.environment());
-    }
-
-    private Sources sources(Map<String, String> environment) throws ConfigurationException {
         Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
         if (epmdPort != null) {
             flags.put(ConfigurationKey.EPMD_PORT, epmdPort);
@@ -354,7 +351,7 @@ public final class PeerOptions {
         if (operatorFile != null) {
             flags.put(ConfigurationKey.OPERATOR_FILE, operatorFile);
         }
-        return Sources.read(flags, Optional.ofNullable(config), environment);
+        return Sources.read(flags, Optional.ofNullable(config), terminal.environment());
     }
 
     /// The EPMD port of this host's peer.
@@ -413,12 +410,12 @@ public final class PeerOptions {
                 .value(ConfigurationKey.DATA_DIR, host.stateDir().toString(), Syntax.DIRECTORY);
     }
 
-    private static String token(Sources sources) throws ConfigurationException {
+    private static Optional<Operator> namedToken(Sources sources) throws ConfigurationException {
         Optional<Path> file =
                 sources.value(ConfigurationKey.OPERATOR_FILE, Syntax.NONE, Syntax.FILE).stream()
                         .findFirst();
         try {
-            return file.isPresent() ? Operator.read(file.get()).token() : "";
+            return file.isPresent() ? Optional.of(Operator.read(file.get())) : Optional.empty();
         } catch (IOException e) {
             boolean isDenied =
                     file.filter(it -> !Files.isReadable(it) && !Files.notExists(it)).isPresent();
@@ -465,7 +462,7 @@ public final class PeerOptions {
 
     /// Opens a read-only session with one listed peer.
     public MeshClient connect(EndpointArgument listed) throws MeshClientException {
-        return connect(listed, timing().session(), "");
+        return connect(listed, timing().session());
     }
 
     private PeerList peersRunningOrNot() throws ConfigurationException {
@@ -477,22 +474,21 @@ public final class PeerOptions {
     }
 
     /// Opens a session with the first peer that grants one, or reports why the last has not.
-    private MeshClient connect(List<EndpointArgument> peers, Duration timeout, String token)
+    private MeshClient connect(List<EndpointArgument> peers, Duration timeout)
             throws MeshClientException {
         for (EndpointArgument peer : peers.subList(0, peers.size() - 1)) {
             try {
-                return connect(peer, timeout, token);
+                return connect(peer, timeout);
             } catch (MeshClientException e) {
                 terminal.error("warning: trying the next peer: " + e.getMessage());
             }
         }
-        return connect(peers.getLast(), timeout, token);
+        return connect(peers.getLast(), timeout);
     }
 
-    private static MeshClient connect(EndpointArgument address, Duration timeout, String token)
+    private static MeshClient connect(EndpointArgument address, Duration timeout)
             throws MeshClientException {
-        return MeshClient.connect(
-                PeerList.host(address), address.port().orElseThrow(), timeout, token);
+        return MeshClient.connect(PeerList.host(address), address.port().orElseThrow(), timeout);
     }
 
     public static String loopback() {

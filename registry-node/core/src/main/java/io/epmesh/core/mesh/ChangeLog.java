@@ -106,11 +106,12 @@ public final class ChangeLog {
 
     private static String addition(MappingRequest request) {
         String host = request.host().or(request::address).orElse(request.hostName());
-        return "added a mapping of %s to %s%s"
+        return "added a mapping of %s to %s%s%s"
                 .formatted(
                         request.node(),
                         HostPort.text(host, request.port()),
-                        request.override() ? " with override" : "");
+                        request.override() ? " with override" : "",
+                        request.member() ? " as a member" : "");
     }
 
     private static CompletionStage<WriteOutcome> ifChanged(

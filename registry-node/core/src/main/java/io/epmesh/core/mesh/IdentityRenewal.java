@@ -5,7 +5,6 @@ import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
 import io.epmesh.gossip.runtime.Gossip;
-import io.epmesh.names.table.NameTable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -17,9 +16,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Restarts [Replication] under a new identity when another peer uses the current one, when the
-/// host has moved to another mesh, or when a failed data directory works again. Only the thread
-/// `new-identity` changes `state` and `data`.
+/// Restarts [Replication] under a new identity when another peer uses the current one, or when a
+/// failed data directory works again. Only the thread `new-identity` changes `state` and `data`.
 public final class IdentityRenewal {
     static final Duration DISK_TIMEOUT = Duration.ofSeconds(2);
     static final Duration RETRY = Duration.ofSeconds(2);
@@ -45,11 +43,6 @@ public final class IdentityRenewal {
             Executor disk = task -> Thread.ofPlatform().name("reopen-data").daemon().start(task);
             return new Threads(owner, disk, deadlines.of("disk", DISK_TIMEOUT));
         }
-    }
-
-    /// Changes the files of a data directory, which is locked and not otherwise in use.
-    private interface Change {
-        void apply() throws IOException;
     }
 
     private final Replication replication;
@@ -79,21 +72,8 @@ public final class IdentityRenewal {
 
     /// Replaces the current identity, unless another renewal does so first.
     void request(boolean wasForgotten) {
-        request(() -> DataDirectory.renew(directory, wasForgotten));
-    }
-
-    /// Sets the data of the previous mesh aside, including the identity, and starts without any.
-    void requestForOtherMesh(MappingExport export) {
-        NameTable table = replication.table();
-        request(() -> {
-            replication.forgetMembers();
-            MeshFiles.setAside(directory, table, export);
-        });
-    }
-
-    private void request(Change change) {
         Identity taken = data.identity();
-        threads.owner().execute(() -> renew(taken, change));
+        threads.owner().execute(() -> renew(taken, wasForgotten));
     }
 
     void retryIfFailed() {
@@ -113,7 +93,7 @@ public final class IdentityRenewal {
                 });
     }
 
-    private void renew(Identity taken, Change change) {
+    private void renew(Identity taken, boolean wasForgotten) {
         if (stopped || state != State.IDLE || !taken.equals(data.identity())) {
             return;
         }
@@ -123,15 +103,15 @@ public final class IdentityRenewal {
         old.close();
         Runnable useTemporary = () -> restart(DataDirectory.none(), State.WAITING_FOR_DISK);
         Future<?> timeout = schedule(useTemporary, threads.diskTimeout());
-        threads.disk().execute(() -> reopen(old, held, change, timeout));
+        threads.disk().execute(() -> reopen(old, held, wasForgotten, timeout));
     }
 
-    private void reopen(Gossip old, DataDirectory held, Change change, Future<?> timeout) {
+    private void reopen(Gossip old, DataDirectory held, boolean wasForgotten, Future<?> timeout) {
         try {
             old.awaitJournal();
             try (held) {
                 if (held.identity().persistent()) {
-                    change.apply();
+                    DataDirectory.renew(directory, wasForgotten);
                 }
             }
             DataDirectory next = DataDirectory.open(directory, mesh);

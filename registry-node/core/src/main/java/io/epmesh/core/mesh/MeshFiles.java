@@ -3,11 +3,7 @@ package io.epmesh.core.mesh;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.epmesh.base.files.AtomicFile;
-import io.epmesh.base.system.ShellLine;
-import io.epmesh.names.table.NameTable;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -20,9 +16,6 @@ import java.util.Optional;
 ///
 /// Each step of a change is a rename, and the next start completes a change that a crash has
 /// interrupted.
-///
-/// A key does not identify a mesh, since a mesh may replace its key at any time. If gossip finds
-/// that a new key has led to another mesh, the files go to `set-aside-ID`, and stay there.
 final class MeshFiles {
     static final String JOURNAL = "mappings.journal";
 
@@ -31,7 +24,8 @@ final class MeshFiles {
 
     /// The files that are set aside when the mesh name changes. The registration log stays, since
     /// it belongs to the host.
-    private static final List<String> FILES = List.of(JOURNAL, "identity", "peers");
+    private static final List<String> FILES =
+            List.of(JOURNAL, "identity", "peers", BroughtFile.NAME);
 
     /// The files that are deleted when the mesh name changes. The peer rebuilds them from the
     /// mesh's state.
@@ -46,11 +40,8 @@ final class MeshFiles {
         if (before.isEmpty()) {
             writeLabel(directory, mesh);
         } else if (!before.get().equals(mesh)) {
-            Path aside = Files.createDirectories(aside(directory, before.get()));
-            move(directory, aside);
-            for (String name : CACHES) {
-                Files.deleteIfExists(directory.resolve(name));
-            }
+            Path aside = aside(directory, before.get());
+            setAside(directory, aside);
             writeLabel(directory, mesh);
             LOG.log(
                     Level.WARNING,
@@ -68,36 +59,14 @@ final class MeshFiles {
         }
     }
 
-    /// Moves the active files out of use in a locked directory, because they belong to another mesh
-    /// than the key does. The file `peers`, which identifies their key, moves last. So after a
-    /// crash, gossip comes to the same result again.
-    ///
-    /// @param table has the mappings of the journal
-    static void setAside(Path directory, NameTable table, MappingExport format) throws IOException {
-        Path aside = directory.resolve("set-aside-" + table.snapshot().self());
-        for (int n = 2; Files.exists(aside); n++) { // after a crash, or if the files were put back
-            aside = directory.resolve("set-aside-" + table.snapshot().self() + "-" + n);
-        }
-        Path export = Files.createDirectory(aside).resolve("mappings.json");
-        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(export))) {
-            format.write(
-                    out,
-                    table.mappings().stream()
-                            .flatMap(name -> table.mappingsOf(name).values().stream())
-                            .toList());
-        }
-        AtomicFile.forceDirectoryOf(aside);
+    /// Moves the active files out of use, in a locked directory.
+    static void setAside(Path directory, Path aside) throws IOException {
+        AtomicFile.forceDirectoryOf(Files.createDirectories(aside));
+        Files.deleteIfExists(aside.resolve(SetAsideData.EXPORT)); // of an earlier stay
         move(directory, aside);
-        if (table.snapshot().mappings().isEmpty()) {
-            LOG.log(Level.INFO, "the new key belongs to another mesh, which this peer now joins");
-            return;
+        for (String name : CACHES) {
+            Files.deleteIfExists(directory.resolve(name));
         }
-        LOG.log(
-                Level.WARNING,
-                "the new key belongs to another mesh, so the mappings and cuts of the previous one"
-                        + " are set aside in {0}. To import the mappings into this mesh, run: {1}",
-                aside,
-                ShellLine.advice("epmesh mappings import", export.toAbsolutePath()));
     }
 
     private static Path aside(Path directory, String mesh) {

@@ -6,6 +6,7 @@ import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.system.ProcessFacts;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.lookup.MeshView;
+import io.epmesh.gossip.BroughtWrites;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Network;
@@ -42,7 +43,6 @@ import org.pcollections.PMap;
 public final class Replication
         implements Gossip.Listener, MeshView, ReplicatedMesh.Published, AutoCloseable {
     private final Path directory;
-    private final MappingExport export;
     private final IdentityRenewal renewal;
     private final LocalNodes nodes;
     private final Function<Identity, Network> networks;
@@ -61,20 +61,17 @@ public final class Replication
     /// Null until something is published.
     private volatile @Nullable Gossip gossip;
 
-    /// @param export saves the mappings if this host moves to another mesh
     /// @param networks creates the network of an identity
     /// @param onBug called when a broken invariant has stopped gossip: the peer must stop too
     public Replication(
             Path directory,
             String mesh,
-            MappingExport export,
             LocalNodes nodes,
             Function<Identity, Network> networks,
             Consumer<Throwable> onBug,
             IdentityRenewal.Threads threads)
             throws DataDirectory.InUseException, IOException {
         this.directory = directory;
-        this.export = export;
         this.nodes = nodes;
         this.networks = networks;
         this.onBug = onBug;
@@ -260,14 +257,14 @@ public final class Replication
     }
 
     @Override
-    public void metOtherMesh() {
-        renewal.requestForOtherMesh(export);
-    }
-
-    /// Forgets the members of the mesh whose data is being set aside. Gossip must have stopped.
-    void forgetMembers() {
-        members = RememberedMembers.NONE;
-        membersFile.changed();
+    public void keyReplaced(BroughtWrites brought) {
+        BroughtFile.write(directory, brought);
+        System.getLogger(Replication.class.getName())
+                .log(
+                        System.Logger.Level.INFO,
+                        "this peer has a new key; mappings that it brings into the mesh of that"
+                                + " key: {0}",
+                        table().mappings().size());
     }
 
     @Override
@@ -298,8 +295,8 @@ public final class Replication
         }
 
         @Override
-        public Set<PeerId> knownPeers() {
-            return members.all().stream().map(RememberedMember::id).collect(Collectors.toSet());
+        public BroughtWrites brought() {
+            return identity().persistent() ? BroughtFile.read(directory) : BroughtWrites.NONE;
         }
 
         @Override

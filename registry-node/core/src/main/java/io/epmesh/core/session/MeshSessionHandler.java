@@ -1,8 +1,10 @@
 package io.epmesh.core.session;
 
+import io.epmesh.api.config.Operator;
 import io.epmesh.api.session.ErrorCode;
 import io.epmesh.api.session.Failure;
 import io.epmesh.api.session.Frame;
+import io.epmesh.api.session.Rights;
 import io.epmesh.base.bytes.MalformedException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -29,6 +31,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     final Session session;
     final SessionOutput output;
     private final Handlers handlers;
+    private final Operator operator;
     private final HeldRequests held;
     private final Runnable release;
 
@@ -46,11 +49,13 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             Session session,
             SessionOutput output,
             Handlers handlers,
+            Operator operator,
             HeldRequests held,
             Runnable release) {
         this.session = session;
         this.output = output;
         this.handlers = handlers;
+        this.operator = operator;
         this.held = held;
         this.release = release;
     }
@@ -106,9 +111,12 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                         reply.fail(ErrorCode.BAD_ARGUMENT, String.valueOf(e.getMessage()));
                     }
                 };
-        Optional<String> denial = session.grant.denial(entry.call.rights());
-        if (denial.isPresent()) {
-            reply.fail(ErrorCode.NOT_ALLOWED, denial.get());
+        if (session.rights.compareTo(entry.call.rights()) < 0) {
+            reply.fail(
+                    ErrorCode.NOT_ALLOWED,
+                    session.rights == Rights.READER
+                            ? "not allowed from another host. Run the command on the peer's host."
+                            : operator.refusal());
         } else if (entry.call.needsBarrier().test(request)) {
             held.add(frame, start, () -> ctx.executor().execute(() -> resume(ctx)));
         } else {

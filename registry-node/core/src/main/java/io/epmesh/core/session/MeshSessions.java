@@ -145,10 +145,11 @@ public final class MeshSessions {
             refuse(
                     channel,
                     ErrorCode.NOT_ALLOWED,
-                    "%s may not read the mesh. Ask on the peer's host, or add this address to the"
-                                    .formatted(source.getHostAddress())
-                            + " peer's mesh-read-allow. Keep its other items, by default"
-                            + " peers,mapped.");
+                    ("%s may not read the mesh. Ask on the peer's host, map a node of this address"
+                                    + " with 'epmesh add-node --member', or add the address to"
+                                    + " the peer's mesh-read-allow. Keep its other items, by"
+                                    + " default peers,mapped.")
+                            .formatted(source.getHostAddress()));
             return;
         }
         SourceQuotas shares = registrar.mayRegister() ? registrants : readers;
@@ -161,14 +162,15 @@ public final class MeshSessions {
                 countOpen(channel, isLocal ? () -> localSessions-- : () -> shares.giveBack(source));
         SessionOutput output =
                 new SessionOutput(channel, isLocal ? localScheduler : remoteScheduler);
-        Grant grant = isLocal ? localGrant(channel, hello.token()) : Grant.READER;
+        Rights rights = isLocal ? localRights(hello) : Rights.READER;
         Session session =
-                new Session(channel, hello, grant, registrar, mesh, new Watches(notifier, output));
+                new Session(channel, hello, rights, registrar, mesh, new Watches(notifier, output));
         HeldRequests held = new HeldRequests(mesh, output);
         channel.pipeline()
                 .addLast(
                         new WriteStallTimeout(),
-                        new MeshSessionHandler(session, output, handlers(), held, release));
+                        new MeshSessionHandler(
+                                session, output, handlers(), access.operator(), held, release));
         Frame answer = MeshCodec.encodeWelcome(welcome.get().with(hooks.features(session)));
         channel.writeAndFlush(Unpooled.wrappedBuffer(answer.encode()))
                 .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
@@ -178,6 +180,7 @@ public final class MeshSessions {
         if (handlers == null) {
             handlers = new Handlers();
             new NameHandlers(mesh).addTo(handlers);
+            new TokenHandlers(access.operator()).addTo(handlers);
             new MappingHandlers(mesh).addTo(handlers);
             new PeerHandlers(mesh, settings, refused).addTo(handlers);
             new NodeHandlers(mesh, hooks, refused, stopping, problems).addTo(handlers);
@@ -265,16 +268,11 @@ public final class MeshSessions {
         return Optional.empty();
     }
 
-    /// The rights of a session on this host. Other hosts never write, because the token is sent in
-    /// clear text.
-    ///
-    /// The user is looked up before the welcome is written. If another connection has replaced this
-    /// one by then, that write fails, and the session ends before its first request.
-    private Grant localGrant(Channel channel, String token) {
-        return access.operator()
-                .refusal(token, () -> access.user().apply(channel))
-                .map(refusal -> new Grant(Rights.LOCAL, refusal))
-                .orElse(Grant.OPERATOR);
+    /// COMPAT(0.10.0): its clients send the token in the hello.
+    private Rights localRights(SessionHello hello) {
+        return !hello.token().isEmpty() && access.operator().admits(hello.token())
+                ? Rights.OPERATOR
+                : Rights.LOCAL;
     }
 
     private static void refuse(Channel channel, ErrorCode code, String text) {

@@ -26,9 +26,13 @@ public final class Session {
     }
 
     final SessionHello hello;
-    final Grant grant;
     final Registrar registrar;
     final Watches watches;
+
+    Rights rights;
+
+    /// The right answer to the last challenge, until the client has answered.
+    Optional<String> expectedProof = Optional.empty();
 
     /// The client's registration, granted or pending.
     Optional<SessionRegistration> registration = Optional.empty();
@@ -47,14 +51,14 @@ public final class Session {
     Session(
             Channel channel,
             SessionHello hello,
-            Grant grant,
+            Rights rights,
             Registrar registrar,
             Mesh mesh,
             Watches watches) {
         this.channel = channel;
         this.remote = ((InetSocketAddress) channel.remoteAddress()).getAddress();
         this.hello = hello;
-        this.grant = grant;
+        this.rights = rights;
         this.registrar = registrar;
         this.mesh = mesh;
         this.watches = watches;
@@ -63,7 +67,7 @@ public final class Session {
                 isCommand
                         ? ChangeLog.ofCommand("a command at " + Addresses.text(remote))
                         : ChangeLog.of(this::erlangCaller);
-        if (grant.rights() == Rights.READER) {
+        if (rights == Rights.READER) {
             origin = registrar.mayRegister() ? Origin.CONTAINER : Origin.OTHER_HOST;
         } else {
             origin = Origin.THIS_HOST;

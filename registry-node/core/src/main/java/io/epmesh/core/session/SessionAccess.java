@@ -1,20 +1,14 @@
 package io.epmesh.core.session;
 
 import io.epmesh.api.config.Operator;
-import io.epmesh.base.system.ClientUser;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// Decides what the clients of sessions may do. Called on their event loop.
 ///
 /// @param local whether a connection comes from this host
 /// @param reader whether another host may read the mesh
-/// @param user the user of a connection from this host
 /// @param operator decides who may write
 public record SessionAccess(
-        Predicate<Channel> local,
-        Predicate<InetAddress> reader,
-        Function<Channel, ClientUser> user,
-        Operator operator) {}
+        Predicate<Channel> local, Predicate<InetAddress> reader, Operator operator) {}

@@ -10,7 +10,6 @@ import static io.epmesh.core.mesh.ReplicationTest.put;
 import static io.epmesh.core.mesh.ReplicationTest.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.api.json.MeshJson;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.local.Nodes;
 import io.epmesh.gossip.Network;
@@ -286,14 +285,7 @@ class IdentityRenewalTest {
         nodes.put(Nodes.held(node(1, "a", 9001)));
         var threads = new IdentityRenewal.Threads(owner, disk::add, DISK_TIMEOUT);
         replication =
-                new Replication(
-                        directory,
-                        "epmesh",
-                        MeshJson::mappings,
-                        nodes,
-                        _ -> newNetwork(),
-                        bugs::add,
-                        threads);
+                new Replication(directory, "epmesh", nodes, _ -> newNetwork(), bugs::add, threads);
         replication.start();
         return replication.identity();
     }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.epmesh.api.Samples;
 import io.epmesh.api.config.StaticPort;
-import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.local.NameWaits;
@@ -79,7 +78,6 @@ class ReplicatedMeshTest {
                 new Replication(
                         temp,
                         "epmesh",
-                        MeshJson::mappings,
                         nodes,
                         _ -> new FakeNetwork(),
                         ReplicatedMeshTest::failOnBug,

@@ -5,12 +5,13 @@ import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.core.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.api.json.MeshJson;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.local.Nodes;
+import io.epmesh.gossip.BroughtWrites;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.gossip.WriterId;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingValue;
@@ -157,25 +158,13 @@ class ReplicationTest {
     }
 
     @Test
-    void metOtherMesh_setsTheMappingsAside_takesANewId_andKeepsTheNodes() throws Exception {
-        Replication replication = open(temp);
-        nodes.put(Nodes.held(node(1, "a", 9001)));
-        replication.start();
-        put(replication);
-        Identity first = replication.identity();
+    void keyReplaced_broughtWrites_areKnownAfterARestart() throws Exception {
+        var brought =
+                new BroughtWrites(7, Map.of(new WriterId(-1, 2), 3L, new WriterId(4, -5), 6L));
 
-        replication.metOtherMesh();
+        open(temp).keyReplaced(brought);
 
-        await("a new identity").until(() -> !replication.identity().peer().equals(first.peer()));
-        await("the new network").until(() -> network(replication).calls.contains("start"));
-        assertThat(isKnown(replication, "d@elsewhere")).isFalse();
-        assertThat(isKnown(replication, "a@h1")).isTrue();
-        Path aside = temp.resolve("set-aside-" + first.peer());
-        assertThat(aside.resolve("mappings.json")).content().contains("d@elsewhere");
-        replication.close();
-        Replication fromAside = open(aside);
-        fromAside.publish();
-        assertThat(isKnown(fromAside, "d@elsewhere")).isTrue();
+        assertThat(BroughtFile.read(temp)).isEqualTo(brought);
     }
 
     @Test
@@ -190,7 +179,6 @@ class ReplicationTest {
                 new Replication(
                         directory,
                         "epmesh",
-                        MeshJson::mappings,
                         nodes,
                         this::network,
                         bugs::add,

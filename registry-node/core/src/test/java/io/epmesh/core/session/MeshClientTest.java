@@ -197,7 +197,7 @@ class MeshClientTest {
     }
 
     private MeshClient connect(int port, Duration timeout) throws MeshClientException {
-        return MeshClient.connect(LOOPBACK, port, timeout, "", nanos::get);
+        return MeshClient.connect(LOOPBACK, port, timeout, nanos::get);
     }
 
     /// Forwards a session, and advances the client's clock by a round trip for each request.

@@ -200,13 +200,7 @@ class MeshSessionHandlerTest extends SessionFixture {
                         new MappingCalls.RemoveLate("b@h2", Instant.EPOCH)));
 
         for (long request = 1; request <= 7; request++) {
-            assertFailure(
-                    read(),
-                    request,
-                    ErrorCode.NOT_ALLOWED,
-                    "not allowed without the operator's token. Name the peer's operator-file with"
-                            + " --operator-file or EPMESH_OPERATOR_FILE. If the peer runs as a"
-                            + " service, use sudo, or join the group epmesh.");
+            assertFailure(read(), request, ErrorCode.NOT_ALLOWED, operator.refusal());
         }
         assertThat(mesh.writes).isEmpty();
         send(5, Request.of(PeerCalls.CONFIG));
@@ -226,8 +220,7 @@ class MeshSessionHandlerTest extends SessionFixture {
 
     @Test
     void leave_isAnsweredBeforeThePeerStops() throws IOException {
-        open(SessionHello.of(""));
-        MeshCodec.decodeWelcome(read());
+        welcome();
         mesh.stop = () -> channel.close().syncUninterruptibly();
         send(1, Request.of(PeerCalls.LEAVE));
 

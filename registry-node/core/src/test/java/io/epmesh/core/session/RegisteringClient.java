@@ -11,11 +11,13 @@ import io.epmesh.api.session.NodeCalls;
 import io.epmesh.api.session.Nothing;
 import io.epmesh.api.session.Request;
 import io.epmesh.api.session.SessionHello;
+import io.epmesh.api.session.TokenCalls;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.watch.NameUpdate;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -78,6 +80,18 @@ public final class RegisteringClient implements AutoCloseable {
         return ask(request) instanceof NodeCalls.Registered registered
                 ? new Outcome(Optional.of(registered.creation()), registered.resume())
                 : new Outcome(Optional.empty(), "");
+    }
+
+    /// Gets the right to write.
+    public void authorize(String token) throws IOException {
+        var challenge = (TokenCalls.Challenge) ask(Request.of(TokenCalls.CHALLENGE));
+        var terms =
+                new TokenCalls.Terms(
+                        token,
+                        challenge.nonce(),
+                        (InetSocketAddress) socket.getLocalSocketAddress(),
+                        (InetSocketAddress) socket.getRemoteSocketAddress());
+        var _ = ask(Request.of(TokenCalls.PROVE, terms.clientsProof()));
     }
 
     /// {@return whether the peer takes this report}

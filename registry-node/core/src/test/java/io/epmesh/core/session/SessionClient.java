@@ -3,7 +3,7 @@ package io.epmesh.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.Samples;
-import io.epmesh.api.config.Operator;
+import io.epmesh.api.Tokens;
 import io.epmesh.api.session.Call;
 import io.epmesh.api.session.ErrorCode;
 import io.epmesh.api.session.Failure;
@@ -13,7 +13,6 @@ import io.epmesh.api.session.NameCalls;
 import io.epmesh.api.session.Request;
 import io.epmesh.api.session.SessionHello;
 import io.epmesh.api.session.Welcome;
-import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.names.watch.NameUpdate;
@@ -33,7 +32,7 @@ final class SessionClient {
     /// The call of the last request with each number.
     private final Map<Long, Call<?, ?>> calls = new HashMap<>();
 
-    /// Opens a session as the peer's own user.
+    /// Opens a session that may write.
     SessionClient(FakeMesh mesh) {
         this(
                 new MeshSessions(
@@ -41,11 +40,7 @@ final class SessionClient {
                         mesh.hooks(),
                         () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                         List::of,
-                        new SessionAccess(
-                                _ -> true,
-                                _ -> true,
-                                _ -> ClientUser.ROOT_OR_OWN,
-                                Operator.BY_USER)),
+                        new SessionAccess(_ -> true, _ -> true, Tokens.OPERATOR)),
                 new FakeRegistrar());
     }
 
@@ -69,7 +64,9 @@ final class SessionClient {
 
     private void greet(MeshSessions sessions, Registrar registrar) {
         channel.freezeTime();
-        ByteBuf first = Unpooled.wrappedBuffer(MeshCodec.encodeHello(SessionHello.of("")));
+        ByteBuf first =
+                Unpooled.wrappedBuffer(
+                        MeshCodec.encodeHello(SessionHello.of(Tokens.OPERATOR.token())));
         sessions.accepted(channel, first.slice(2, first.readableBytes() - 2), registrar);
         first.release();
     }

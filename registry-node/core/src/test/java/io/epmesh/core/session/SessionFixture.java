@@ -3,6 +3,7 @@ package io.epmesh.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.Samples;
+import io.epmesh.api.Tokens;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.session.Call;
@@ -13,7 +14,6 @@ import io.epmesh.api.session.MeshCodec;
 import io.epmesh.api.session.Request;
 import io.epmesh.api.session.SessionHello;
 import io.epmesh.api.session.Welcome;
-import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.mesh.FakeMesh;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -36,7 +36,7 @@ public abstract class SessionFixture {
 
     protected final FakeMesh mesh;
     protected final EmbeddedChannel channel = new AddressedChannel("192.0.2.1");
-    protected Operator operator = Operator.BY_USER;
+    protected Operator operator = Tokens.OPERATOR;
     @TempDir private Path directory;
     protected boolean local = true;
     protected String peer = Samples.ID_1;
@@ -74,8 +74,7 @@ public abstract class SessionFixture {
                         mesh.hooks(),
                         () -> Welcome.of(peer, "epmesh", "0.1.0"),
                         () -> many,
-                        new SessionAccess(
-                                _ -> true, _ -> true, _ -> ClientUser.ROOT_OR_OWN, operator)),
+                        new SessionAccess(_ -> true, _ -> true, operator)),
                 channel,
                 SessionHello.of(""));
     }
@@ -86,7 +85,7 @@ public abstract class SessionFixture {
                 mesh.hooks(),
                 () -> Welcome.of(peer, "epmesh", "0.1.0"),
                 () -> List.of(SETTING),
-                new SessionAccess(_ -> local, _ -> true, _ -> ClientUser.ROOT_OR_OWN, operator));
+                new SessionAccess(_ -> local, _ -> true, operator));
     }
 
     protected void open(SessionHello hello) {
@@ -103,7 +102,7 @@ public abstract class SessionFixture {
     }
 
     protected void welcome() {
-        open(SessionHello.of(""));
+        open(SessionHello.of(operator.token()));
         MeshCodec.decodeWelcome(read());
     }
 

@@ -3,14 +3,13 @@ package io.epmesh.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.Samples;
-import io.epmesh.api.config.Operator;
+import io.epmesh.api.Tokens;
 import io.epmesh.api.report.RefusedNode;
 import io.epmesh.api.session.ErrorCode;
 import io.epmesh.api.session.NodeCalls;
 import io.epmesh.api.session.PeerCalls;
 import io.epmesh.api.session.Request;
 import io.epmesh.api.session.Welcome;
-import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.epmd.nodes.Refusal;
 import io.epmesh.names.NodeEntry;
@@ -28,11 +27,7 @@ class SessionRegistrationTest {
                     new FakeMesh().hooks(),
                     () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                     List::of,
-                    new SessionAccess(
-                            _ -> local(),
-                            _ -> true,
-                            _ -> ClientUser.ROOT_OR_OWN,
-                            Operator.BY_USER));
+                    new SessionAccess(_ -> local(), _ -> true, Tokens.OPERATOR));
     private boolean local = true;
     private final SessionClient client = new SessionClient(sessions, registrar);
 

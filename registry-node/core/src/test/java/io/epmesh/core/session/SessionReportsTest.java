@@ -6,7 +6,7 @@ import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.Samples;
-import io.epmesh.api.config.Operator;
+import io.epmesh.api.Tokens;
 import io.epmesh.api.report.ConfigurationProblem;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.session.CallTableTest;
@@ -19,7 +19,6 @@ import io.epmesh.api.session.Nothing;
 import io.epmesh.api.session.PeerCalls;
 import io.epmesh.api.session.Request;
 import io.epmesh.api.session.Welcome;
-import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.mesh.FakeMesh;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,8 +38,7 @@ class SessionReportsTest {
                     new FakeMesh().hooks(),
                     () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                     List::of,
-                    new SessionAccess(
-                            _ -> true, _ -> true, _ -> ClientUser.ROOT_OR_OWN, Operator.BY_USER));
+                    new SessionAccess(_ -> true, _ -> true, Tokens.OPERATOR));
 
     @AfterEach
     void close() {

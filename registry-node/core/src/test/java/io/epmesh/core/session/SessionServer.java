@@ -1,11 +1,11 @@
 package io.epmesh.core.session;
 
 import io.epmesh.api.Samples;
+import io.epmesh.api.Tokens;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.session.Welcome;
-import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.mesh.FakeMesh;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -39,7 +39,7 @@ public final class SessionServer implements AutoCloseable {
     /// @param mesh the mesh to serve
     /// @param settings what `config show` prints
     public SessionServer(FakeMesh mesh, List<Setting> settings) {
-        this(mesh, settings, Operator.BY_USER);
+        this(mesh, settings, Tokens.OPERATOR);
     }
 
     /// Listens on a free port of loopback.
@@ -54,8 +54,7 @@ public final class SessionServer implements AutoCloseable {
                         mesh.hooks(),
                         () -> welcome,
                         () -> settings,
-                        new SessionAccess(
-                                _ -> true, _ -> true, _ -> ClientUser.ROOT_OR_OWN, operator));
+                        new SessionAccess(_ -> true, _ -> true, operator));
         listener =
                 new ServerBootstrap()
                         .group(group)

@@ -3,6 +3,7 @@ package io.epmesh.core.session;
 import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.api.Tokens;
 import io.epmesh.api.session.ErrorCode;
 import io.epmesh.api.session.Frame;
 import io.epmesh.api.session.NameCalls;
@@ -12,7 +13,6 @@ import io.epmesh.api.session.PeerCalls;
 import io.epmesh.api.session.Request;
 import io.epmesh.api.session.SessionHello;
 import io.epmesh.api.session.Welcome;
-import io.epmesh.base.system.ClientUser;
 import io.epmesh.base.threads.IoThread;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.names.NodeEntry;
@@ -205,11 +205,7 @@ class UnreadSessionTest {
                         mesh.mesh.hooks(),
                         () -> Welcome.of("1", "epmesh", "0.1.0"),
                         List::of,
-                        new SessionAccess(
-                                _ -> false,
-                                _ -> true,
-                                _ -> ClientUser.ROOT_OR_OWN,
-                                io.epmesh.api.config.Operator.BY_USER)),
+                        new SessionAccess(_ -> false, _ -> true, Tokens.OPERATOR)),
                 channel,
                 SessionHello.of(""));
     }

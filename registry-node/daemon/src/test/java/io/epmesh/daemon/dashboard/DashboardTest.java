@@ -1,6 +1,5 @@
 package io.epmesh.daemon.dashboard;
 
-import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.addon.relay.api.RelayClient;
@@ -436,8 +435,7 @@ class DashboardTest extends DashboardFixture {
         browser.click("#fixall");
         browser.awaitText("#said", "Fixed.");
         browser.leave(); // the browser logs the answers 403
-        try (MeshClient session =
-                MeshClient.connect("127.0.0.1", guarded.epmdPort(), HANG, "0123456789abcdef")) {
+        try (MeshClient session = guarded.session()) {
             assertThat(session.leave()).isEqualTo(new WriteOutcome.Done());
         }
         guarded.awaitEnd();

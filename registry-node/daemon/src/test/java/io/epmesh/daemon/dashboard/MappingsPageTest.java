@@ -1,6 +1,5 @@
 package io.epmesh.daemon.dashboard;
 
-import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.config.ConfigurationKey;
@@ -61,7 +60,7 @@ class MappingsPageTest {
             awaitText(browser, "0 mappings");
             assertThat(peer.get("/api/v1/mappings")).doesNotContain(NODE);
 
-            try (MeshClient other = MeshClient.connect("127.0.0.1", peer.epmdPort(), HANG, TOKEN)) {
+            try (MeshClient other = peer.session()) {
                 other.addMapping("b@here", Optional.empty(), 9003);
             }
             awaitText(browser, "b@here");

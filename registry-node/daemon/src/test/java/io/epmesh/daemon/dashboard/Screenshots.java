@@ -93,9 +93,7 @@ public final class Screenshots {
     private static void plain(Path to, Path temp) throws Exception {
         try (MeshOfThree mesh = MeshOfThree.plain(temp);
                 Browser browser = Browser.startOrSkip();
-                MeshClient session =
-                        MeshClient.connect(
-                                "127.0.0.1", mesh.peer(0).epmdPort(), Duration.ofSeconds(20))) {
+                MeshClient session = mesh.peer(0).session()) {
             for (String node : List.of("rabbit@h1", "rabbit@h2", "rabbit@h3", "web@h1", "web@h2")) {
                 mesh.register(node);
             }
@@ -123,8 +121,7 @@ public final class Screenshots {
 
     /// Creates a conflict, and an orphaned node on a fourth host.
     private static void spoil(MeshOfThree mesh, int port) throws Exception {
-        try (MeshClient session =
-                MeshClient.connect("127.0.0.1", mesh.peer(0).epmdPort(), Duration.ofSeconds(20))) {
+        try (MeshClient session = mesh.peer(0).session()) {
             session.addMapping("gateway@h1", Optional.of("192.0.2.7"), 9_001);
         }
         RunningPeer fourth = mesh.another("h4", Map.of());

@@ -7,9 +7,9 @@ import java.util.Map;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// The addresses to which mappings lead, for the word `mapped` of the allow lists. A mapping that
-/// follows a peer does not count once that peer has left or was forgotten, so that it does not let
-/// the peer's host back in. Immutable; any thread.
+/// The addresses to which members' mappings lead, for the word `mapped` of the allow lists. A
+/// mapping that follows a peer does not count once that peer has left or was forgotten, so that it
+/// does not let the peer's host back in. Immutable; any thread.
 public final class MappedAddresses {
     static final MappedAddresses NONE = new MappedAddresses(HashTreePMap.empty(), 0);
 

@@ -19,7 +19,7 @@ import org.pcollections.TreePSet;
 ///   do not return. A name has one, but a `localhost` name has one for each writing host
 /// @param concurrent the keys of the mappings that have several concurrent values
 /// @param followers the mappings that track each host's address
-/// @param addresses where the mappings lead
+/// @param addresses where the members' mappings lead
 record MappingIndex(
         TreePMap<FullName, List<Mapping>> byName,
         TreePSet<Key> concurrent,
@@ -75,7 +75,7 @@ record MappingIndex(
         }
 
         private void count(DecodedMapping one, PeerHosts hosts, int step) {
-            if (!one.target().hasLostItsPeer(hosts)) {
+            if (one.value().member() && !one.target().hasLostItsPeer(hosts)) {
                 addressGrowth.merge(one.target().addressHere(hosts), step, Integer::sum);
             }
         }

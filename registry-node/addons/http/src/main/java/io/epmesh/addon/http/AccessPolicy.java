@@ -4,7 +4,6 @@ import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.Operator;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
-import io.epmesh.base.system.ClientUser;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -33,9 +32,8 @@ sealed interface AccessPolicy {
     }
 
     /// Whether the sender of a request may change the mesh, provided that it presents the
-    /// operator's token if there is one.
-    default boolean allowsWrites(
-            InetAddress client, Supplier<ClientUser> user, HttpRequest request) {
+    /// operator's token.
+    default boolean allowsWrites(InetAddress client, HttpRequest request) {
         return false;
     }
 
@@ -44,7 +42,7 @@ sealed interface AccessPolicy {
     }
 
     /// The error response for a request that is not allowed; otherwise empty.
-    Optional<Reply> rejection(InetAddress client, Supplier<ClientUser> user, HttpRequest request);
+    Optional<Reply> rejection(InetAddress client, HttpRequest request);
 
     /// For programs and browsers on this host, which may use all resources.
     record Local(AllowedHosts hosts, WriteGuard guard) implements AccessPolicy {
@@ -66,20 +64,16 @@ sealed interface AccessPolicy {
         }
 
         @Override
-        public boolean allowsWrites(
-                InetAddress client, Supplier<ClientUser> user, HttpRequest request) {
-            return hosts.violation(request.headers()).isEmpty() && guard.couldAdmit(user);
+        public boolean allowsWrites(InetAddress client, HttpRequest request) {
+            return hosts.violation(request.headers()).isEmpty();
         }
 
         @Override
-        public Optional<Reply> rejection(
-                InetAddress client, Supplier<ClientUser> user, HttpRequest request) {
+        public Optional<Reply> rejection(InetAddress client, HttpRequest request) {
             return hosts.violation(request.headers())
                     .map(text -> Reply.error(HttpResponseStatus.FORBIDDEN, text))
                     .or(() ->
-                            reads(request)
-                                    ? Optional.empty()
-                                    : guard.rejection(request.headers(), user));
+                            reads(request) ? Optional.empty() : guard.rejection(request.headers()));
         }
     }
 
@@ -114,17 +108,15 @@ sealed interface AccessPolicy {
         }
 
         @Override
-        public boolean allowsWrites(
-                InetAddress client, Supplier<ClientUser> user, HttpRequest request) {
-            return client.isLoopbackAddress() && local.allowsWrites(client, user, request);
+        public boolean allowsWrites(InetAddress client, HttpRequest request) {
+            return client.isLoopbackAddress() && local.allowsWrites(client, request);
         }
 
         @Override
-        public Optional<Reply> rejection(
-                InetAddress client, Supplier<ClientUser> user, HttpRequest request) {
+        public Optional<Reply> rejection(InetAddress client, HttpRequest request) {
             return client.isLoopbackAddress()
                             && local.hosts().violation(request.headers()).isEmpty()
-                    ? local.rejection(client, user, request)
+                    ? local.rejection(client, request)
                     : violation(client, request)
                             .map(text -> Reply.error(HttpResponseStatus.FORBIDDEN, text));
         }
@@ -176,8 +168,7 @@ sealed interface AccessPolicy {
         }
 
         @Override
-        public Optional<Reply> rejection(
-                InetAddress client, Supplier<ClientUser> user, HttpRequest request) {
+        public Optional<Reply> rejection(InetAddress client, HttpRequest request) {
             String path = new QueryStringDecoder(request.uri()).rawPath();
             return PATHS.contains(path)
                     ? Optional.empty()

@@ -233,15 +233,7 @@ final class Api {
         mesh.peers().forEachRemaining(peers::add);
         Status status = queried.withUnasked(peers);
         List<Status.PeerRef> orphaned = Status.orphaned(peers.iterator());
-        return Reply.ok(out ->
-                StatusJson.write(
-                        out,
-                        monitoring.meshName(),
-                        status,
-                        own.joined(),
-                        orphaned,
-                        own.unwritten(),
-                        own.configurationProblems()));
+        return Reply.ok(out -> StatusJson.write(out, monitoring.meshName(), status, own, orphaned));
     }
 
     private Reply names(Map<String, List<String>> query) {

@@ -1,6 +1,5 @@
 package io.epmesh.addon.http;
 
-import io.epmesh.base.system.ClientUser;
 import io.epmesh.gossip.UnavailableException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -31,7 +30,6 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests of one connection. Owned by the channel's event loop. Pipelined requests
@@ -49,7 +47,6 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final EventStreams streams;
     private final AccessPolicy policy;
     private final InetAddress client;
-    private final Supplier<ClientUser> user;
     private final Queue<FullHttpRequest> waiting = new ArrayDeque<>();
     private boolean busy;
 
@@ -65,14 +62,8 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     /// The response body in progress, if it is written in parts.
     private @Nullable ChunkedBody body;
 
-    ApiHandler(
-            InetAddress client,
-            Supplier<ClientUser> user,
-            Api api,
-            EventStreams streams,
-            AccessPolicy policy) {
+    ApiHandler(InetAddress client, Api api, EventStreams streams, AccessPolicy policy) {
         this.client = client;
-        this.user = user;
         this.api = api;
         this.streams = streams;
         this.policy = policy;
@@ -146,8 +137,8 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         // Netty's codec omits the body of an answer to HEAD.
         HttpMethod method =
                 request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
-        allowsWrites = policy.allowsWrites(client, user, request);
-        Optional<Reply> rejection = policy.rejection(client, user, request);
+        allowsWrites = policy.allowsWrites(client, request);
+        Optional<Reply> rejection = policy.rejection(client, request);
         if (rejection.isPresent()) {
             reply(ctx, rejection.get(), keepAlive);
             return;

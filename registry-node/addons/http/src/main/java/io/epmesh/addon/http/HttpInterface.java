@@ -1,7 +1,6 @@
 package io.epmesh.addon.http;
 
 import io.epmesh.addon.relay.api.Rules;
-import io.epmesh.base.system.ClientUser;
 import io.epmesh.base.threads.IoThread;
 import io.epmesh.core.mesh.Mesh;
 import io.epmesh.core.session.MeshSessions;
@@ -28,7 +27,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -123,17 +121,9 @@ public final class HttpInterface implements AutoCloseable {
                 ChannelFuture _ = channel.close();
                 return;
             }
-            // An earlier connection with the same addresses has been reset. Its unread requests
-            // must not be attributed to this connection's user.
-            for (Channel earlier : accepted) {
-                if (hasSameAddresses(earlier, channel)) {
-                    ChannelFuture _ = earlier.close();
-                }
-            }
             accepted.add(channel);
             closeWhenNotAdmitted(channel, client.getAddress());
-            ApiHandler handler =
-                    new ApiHandler(client.getAddress(), () -> user(channel), api, streams, policy);
+            ApiHandler handler = new ApiHandler(client.getAddress(), api, streams, policy);
             channel.pipeline()
                     .addLast(new WriteStallTimeout())
                     .addLast(
@@ -159,17 +149,6 @@ public final class HttpInterface implements AutoCloseable {
                             .scheduleWithFixedDelay(
                                     review, REVIEW_SECONDS, REVIEW_SECONDS, TimeUnit.SECONDS);
             channel.closeFuture().addListener(_ -> reviews.cancel(false));
-        }
-
-        private static boolean hasSameAddresses(Channel one, Channel other) {
-            return Objects.equals(one.remoteAddress(), other.remoteAddress())
-                    && Objects.equals(one.localAddress(), other.localAddress());
-        }
-
-        private static ClientUser user(Channel channel) {
-            return channel.isActive()
-                    ? ClientUser.of(channel.remoteAddress(), channel.localAddress())
-                    : ClientUser.UNKNOWN;
         }
 
         private static Stream<InetAddress> source(Channel channel) {

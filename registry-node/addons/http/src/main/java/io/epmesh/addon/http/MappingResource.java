@@ -56,13 +56,17 @@ final class MappingResource {
 
     /// @throws IllegalArgumentException if the name, a condition or the body is not valid
     CompletionStage<Reply> put(String path, HttpHeaders headers, String text, ChangeLog log) {
-        JsonBody body = JsonBody.parse(text, Set.of("host", "port", "override"));
+        JsonBody body = JsonBody.parse(text, Set.of("host", "port", "override", "member"));
         Optional<String> host =
                 body.has("host") ? Optional.of(body.text("host", "")) : Optional.empty();
         MappingRequest request =
                 new MappingRequest(
                         node(path),
-                        new MappingValue(host, body.port("port"), body.flag("override")),
+                        new MappingValue(
+                                host,
+                                body.port("port"),
+                                body.flag("override"),
+                                body.flag("member")),
                         Optional.empty());
         return enqueue(
                 request.node(),

@@ -2,14 +2,12 @@ package io.epmesh.addon.http;
 
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.json.MeshJson;
-import io.epmesh.base.system.ClientUser;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import tools.jackson.core.JsonGenerator;
 
 /// Decides which requests may write. The required header `X-Epmesh` forces a page of another origin
@@ -18,17 +16,8 @@ record WriteGuard(Operator operator) {
     private static final String HEADER = "X-Epmesh";
     private static final String BEARER = "Bearer ";
 
-    private static final String NOT_AUTHORIZED =
-            "not authorized (expected: the header Authorization: Bearer with the token from the"
-                    + " peer's operator-file)";
-
-    /// Whether a client may write, provided that it presents the token if there is one.
-    boolean couldAdmit(Supplier<ClientUser> user) {
-        return operator.refusal(operator.token(), user).isEmpty();
-    }
-
     /// Returns the answer to a write that violates a rule.
-    Optional<Reply> rejection(HttpHeaders headers, Supplier<ClientUser> user) {
+    Optional<Reply> rejection(HttpHeaders headers) {
         if (!headers.getAll(HEADER).equals(List.of("1"))) {
             return Optional.of(
                     Reply.error(
@@ -40,17 +29,21 @@ record WriteGuard(Operator operator) {
                 credentials.size() == 1 && credentials.getFirst().startsWith(BEARER)
                         ? credentials.getFirst().substring(BEARER.length())
                         : "";
-        return operator.refusal(token, user)
-                .map(refusal ->
-                        operator.hasToken()
-                                ? Reply.of(HttpResponseStatus.FORBIDDEN, WriteGuard::needsToken)
-                                : Reply.error(HttpResponseStatus.FORBIDDEN, refusal));
+        return operator.admits(token)
+                ? Optional.empty()
+                : Optional.of(Reply.of(HttpResponseStatus.FORBIDDEN, this::needsToken));
     }
 
-    private static void needsToken(OutputStream out) {
+    private void needsToken(OutputStream out) {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
-            json.writeStringProperty("error", NOT_AUTHORIZED);
+            json.writeStringProperty(
+                    "error",
+                    operator.save()
+                            .orElse(
+                                    "not authorized (expected: the header Authorization: Bearer with the token in %s)"
+                                            .formatted(operator.file())));
+            json.writeStringProperty("tokenFile", operator.file().toString());
             json.writeBooleanProperty("needsToken", true);
             json.writeEndObject();
         }

@@ -3,9 +3,8 @@ package io.epmesh.addon.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.addon.relay.FakeRelayMesh;
-import io.epmesh.api.config.Operator;
+import io.epmesh.api.Tokens;
 import io.epmesh.api.json.MeshJson;
-import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.gossip.UnavailableException;
 import io.netty.buffer.ByteBuf;
@@ -35,12 +34,11 @@ class ApiHandlerTest {
                         new HttpObjectAggregator(100),
                         new ApiHandler(
                                 InetAddress.getLoopbackAddress(),
-                                () -> ClientUser.ROOT_OR_OWN,
                                 new Api(mesh, mesh, new FakeMonitoring(new AtomicBoolean(true))),
                                 new EventStreams(mesh),
                                 new AccessPolicy.Local(
                                         new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),
-                                        new WriteGuard(Operator.BY_USER))));
+                                        new WriteGuard(Tokens.OPERATOR))));
     }
 
     @AfterEach

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.addon.relay.FakeRelayMesh;
 import io.epmesh.api.Samples;
-import io.epmesh.api.config.Operator;
-import io.epmesh.base.system.ClientUser;
+import io.epmesh.api.Tokens;
 import io.epmesh.core.session.WriteStallTimeout;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.events.Event;
@@ -164,12 +163,11 @@ class EventStreamTest {
         ApiHandler handler =
                 new ApiHandler(
                         InetAddress.getLoopbackAddress(),
-                        () -> ClientUser.ROOT_OR_OWN,
                         new Api(mesh, mesh, new FakeMonitoring(new AtomicBoolean(true))),
                         streams,
                         new AccessPolicy.Local(
                                 new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),
-                                new WriteGuard(Operator.BY_USER)));
+                                new WriteGuard(Tokens.OPERATOR)));
         opened.pipeline()
                 .addLast(new WriteStallTimeout())
                 .addLast(new HttpServerCodec(), new HttpObjectAggregator(100), handler);

@@ -3,7 +3,7 @@ package io.epmesh.addon.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.addon.relay.FakeRelayMesh;
-import io.epmesh.api.config.Operator;
+import io.epmesh.api.Tokens;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -26,7 +26,7 @@ class HeadTest {
                         LocalHttp.start(
                                 ANY_PORT,
                                 new FakeRelayMesh(),
-                                Operator.BY_USER,
+                                Tokens.OPERATOR,
                                 new FakeMonitoring(new AtomicBoolean(true)));
                 HttpClient client = HttpClient.newHttpClient()) {
             URI uri = URI.create("http://127.0.0.1:" + http.address().getPort() + path);

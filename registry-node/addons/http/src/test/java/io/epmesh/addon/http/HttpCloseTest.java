@@ -4,7 +4,7 @@ import static io.epmesh.base.Waits.HANG_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.addon.relay.FakeRelayMesh;
-import io.epmesh.api.config.Operator;
+import io.epmesh.api.Tokens;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -29,7 +29,7 @@ class HttpCloseTest {
                     LocalHttp.start(
                             new InetSocketAddress(loopback, 0),
                             new FakeRelayMesh(),
-                            Operator.BY_USER,
+                            Tokens.OPERATOR,
                             new FakeMonitoring(new AtomicBoolean(true)));
             try (Socket client = new Socket(loopback, http.address().getPort())) {
                 client.setSoTimeout(HANG_MILLIS);

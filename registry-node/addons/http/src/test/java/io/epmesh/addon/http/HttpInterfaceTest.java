@@ -9,6 +9,7 @@ import io.epmesh.addon.relay.FakeRelayMesh;
 import io.epmesh.addon.relay.api.CableSamples;
 import io.epmesh.addon.relay.rules.RuleResult;
 import io.epmesh.api.Samples;
+import io.epmesh.api.Tokens;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.report.Status;
 import java.io.IOException;
@@ -49,6 +50,10 @@ class HttpInterfaceTest {
             "winner":false,"conflicting":true}\
             """;
 
+    private static final String WRITER =
+            "Host: localhost\r\nX-Epmesh: 1\r\nAuthorization: Bearer %s\r\n"
+                    .formatted(Tokens.OPERATOR.token());
+
     private final FakeRelayMesh mesh = new FakeRelayMesh();
     private final AtomicBoolean ready = new AtomicBoolean(true);
     private final FakeMonitoring health = new FakeMonitoring(ready);
@@ -57,7 +62,7 @@ class HttpInterfaceTest {
 
     @BeforeEach
     void start() throws IOException {
-        http = LocalHttp.start(ANY_PORT, mesh, Operator.BY_USER, health);
+        http = LocalHttp.start(ANY_PORT, mesh, Tokens.OPERATOR, health);
     }
 
     @AfterEach
@@ -210,8 +215,9 @@ class HttpInterfaceTest {
                     .isEqualTo(
                             """
                             {"error":"not authorized (expected: the header Authorization: Bearer \
-                            with the token from the peer's operator-file)","needsToken":true}\
-                            """);
+                            with the token in %s)","tokenFile":"%1$s","needsToken":true}\
+                            """
+                                    .formatted(file));
         }
         assertThat(exchange(request + "Authorization: Bearer 0123456789abcdef\r\n").status())
                 .isEqualTo(405);
@@ -220,8 +226,7 @@ class HttpInterfaceTest {
 
     @Test
     void otherMethods_are405() throws IOException {
-        Response response =
-                exchange("DELETE /api/v1/mappings HTTP/1.1\r\nHost: localhost\r\nX-Epmesh: 1\r\n");
+        Response response = exchange("DELETE /api/v1/mappings HTTP/1.1\r\n" + WRITER);
         assertError(response, 405, "DELETE (expected: GET)");
         assertThat(response.head()).containsIgnoringCase("allow: GET");
     }
@@ -432,7 +437,7 @@ class HttpInterfaceTest {
     @Test
     void start_portTaken_saysWhich() {
         assertThatExceptionOfType(IOException.class)
-                .isThrownBy(() -> LocalHttp.start(http.address(), mesh, Operator.BY_USER, health))
+                .isThrownBy(() -> LocalHttp.start(http.address(), mesh, Tokens.OPERATOR, health))
                 .withMessageStartingWith(
                         "http: cannot listen on 127.0.0.1:%d: ", http.address().getPort());
     }
@@ -467,8 +472,8 @@ class HttpInterfaceTest {
 
     private Response post(String order, String body) throws IOException {
         return exchange(
-                "POST /api/v1/cables/%s HTTP/1.1\r\nHost: localhost\r\nX-Epmesh: 1\r\n"
-                                .formatted(order)
+                "POST /api/v1/cables/%s HTTP/1.1\r\n".formatted(order)
+                        + WRITER
                         + "Content-Length: %d\r\n".formatted(body.length()),
                 body);
     }

@@ -3,8 +3,7 @@ package io.epmesh.addon.http;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.api.config.Operator;
-import io.epmesh.base.system.ClientUser;
+import io.epmesh.api.Tokens;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -21,7 +20,7 @@ class PublishedPolicyTest {
 
     private final AccessPolicy policy =
             new AccessPolicy.Published(
-                    AccessPolicy.Local.of(InetAddress.ofLiteral("0.0.0.0"), Operator.BY_USER),
+                    AccessPolicy.Local.of(InetAddress.ofLiteral("0.0.0.0"), Tokens.OPERATOR),
                     () -> List.of("h1.example"),
                     READER::equals);
 
@@ -45,27 +44,22 @@ class PublishedPolicyTest {
             String client, String method, String host, boolean isServed) {
         HttpRequest request =
                 new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.valueOf(method), "/");
-        request.headers().set("Host", host).set("X-Epmesh", "1");
-        assertThat(
-                        policy.rejection(
-                                        InetAddress.ofLiteral(client),
-                                        () -> ClientUser.ROOT_OR_OWN,
-                                        request)
-                                .isEmpty())
+        request.headers()
+                .set("Host", host)
+                .set("X-Epmesh", "1")
+                .set("Authorization", "Bearer " + Tokens.OPERATOR.token());
+        assertThat(policy.rejection(InetAddress.ofLiteral(client), request).isEmpty())
                 .isEqualTo(isServed);
     }
 
-    @ParameterizedTest
-    @CsvSource({"OTHER", "UNKNOWN"})
-    void request_ofAnotherUser_mayOnlyRead(ClientUser user) {
+    @Test
+    void request_withoutTheToken_mayOnlyRead() {
         InetAddress client = InetAddress.getLoopbackAddress();
         HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
         request.headers().set("Host", "localhost").set("X-Epmesh", "1");
 
-        assertThat(policy.rejection(client, () -> user, request)).isEmpty();
-        assertThat(policy.allowsWrites(client, () -> user, request)).isFalse();
-        assertThat(policy.rejection(client, () -> user, request.setMethod(HttpMethod.DELETE)))
-                .isPresent();
+        assertThat(policy.rejection(client, request)).isEmpty();
+        assertThat(policy.rejection(client, request.setMethod(HttpMethod.DELETE))).isPresent();
     }
 
     @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 
 import io.epmesh.addon.relay.FakeRelayMesh;
 import io.epmesh.api.Samples;
-import io.epmesh.api.config.Operator;
+import io.epmesh.api.Tokens;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -21,7 +21,7 @@ class StatusApiTest {
         mesh.peers = List.of(Samples.SELF, Samples.NEWCOMER);
         var anyPort = new InetSocketAddress(LOOPBACK_V4, 0);
         var health = new FakeMonitoring(new AtomicBoolean(true));
-        try (HttpInterface http = LocalHttp.start(anyPort, mesh, Operator.BY_USER, health)) {
+        try (HttpInterface http = LocalHttp.start(anyPort, mesh, Tokens.OPERATOR, health)) {
             URI uri = URI.create("http://127.0.0.1:" + http.address().getPort() + "/api/v1/status");
             assertThat(contentOf(uri.toURL())).containsPattern("\"silent\":\\[[^]]*\"h9\"");
         }

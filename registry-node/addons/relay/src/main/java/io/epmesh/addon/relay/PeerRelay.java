@@ -17,6 +17,7 @@ import io.epmesh.addon.relay.proxy.RelayLimits;
 import io.epmesh.addon.relay.proxy.TunnelSettings;
 import io.epmesh.api.config.Allowed;
 import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.MeshHost;
 import io.epmesh.api.config.RelayMode;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.PortRange;
@@ -61,6 +62,7 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
     private final SourceFinder sources;
     private final RelayLimits limits;
     private final CableGatekeeper gatekeeper;
+    private final LoopbackGuard guard;
     private final StreamPorts streamPorts = new StreamPorts();
     private final LimitedLog refusedPorts = new LimitedLog(LOG, Level.WARNING);
     private final LimitedLog forwarded = new LimitedLog(LOG, Level.INFO);
@@ -88,6 +90,9 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
                 configuration.epmd().lookups().equals(Allowed.LOCAL)
                         && configuration.epmd().registrations().equals(Allowed.LOCAL);
         this.gatekeeper = new CableGatekeeper(resolver, table, isLocalOnly);
+        this.guard =
+                new LoopbackGuard(
+                        configuration.relay().meshHost().map(MeshHost::names).orElse(List.of()));
     }
 
     /// Opens the tunnel port if the relay is configured on. Call it before any other method.
@@ -104,7 +109,8 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
                                 OwnAddresses.contains(gossip) ? gossip : OwnAddresses.loopback(),
                                 configuration.relay().port()),
                         key,
-                        target -> FullName.read(target).flatMap(this::placeHere));
+                        (target, caller) ->
+                                FullName.read(target).flatMap(it -> placeHere(it, caller)));
         started = Optional.of(Relay.start(Optional.of(tunnel), key, limits, sources, gatekeeper));
         LOG.log(
                 Level.INFO,
@@ -112,8 +118,18 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
                         + " nodes have the Erlang client");
     }
 
-    private Optional<Target.Direct> placeHere(FullName node) {
-        return resolver.placeHere(node, table.get()).map(it -> withStreamPort(it, node));
+    private Optional<Target.Direct> placeHere(FullName node, InetAddress caller) {
+        return resolver.placeHere(node, table.get())
+                .flatMap(it ->
+                        OwnAddresses.contains(caller)
+                                ? Optional.of(it)
+                                : guard.fromOutside(node, it))
+                .map(it -> withStreamPort(it, node));
+    }
+
+    private Resolution resolve(Lookup lookup, InetAddress caller) {
+        Resolution found = resolver.resolve(lookup, table.get());
+        return OwnAddresses.contains(caller) ? found : guard.fromOutside(found);
     }
 
     private Target.Direct withStreamPort(Target.Direct place, FullName node) {
@@ -242,7 +258,15 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
     @Override
     public CompletionStage<Optional<Integer>> open(
             Resolution.ViaRelay target, InetAddress listenOn) {
-        return open(target, listenOn, Optional.empty(), NotResumableReason.SOURCE_WITHOUT_CLIENT);
+        // Other hosts can connect to a listener that is not on loopback, whoever has asked for it.
+        return (listenOn.isLoopbackAddress() ? target : guard.fromOutside(target))
+                        instanceof Resolution.ViaRelay allowed
+                ? open(
+                        allowed,
+                        listenOn,
+                        Optional.empty(),
+                        NotResumableReason.SOURCE_WITHOUT_CLIENT)
+                : CompletableFuture.completedFuture(Optional.empty());
     }
 
     private CompletionStage<Optional<Integer>> open(
@@ -283,8 +307,7 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
     /// @throws IllegalArgumentException if `node` is not a valid name
     public CompletionStage<Optional<Endpoint>> listenFor(
             InetAddress container, InetAddress listenOn, String node, Optional<String> source) {
-        if (!(resolver.resolve(new Lookup.Forward(node), table.get())
-                instanceof Resolution.ViaRelay target)) {
+        if (!(resolve(new Lookup.Forward(node), container) instanceof Resolution.ViaRelay target)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         // Without a source, the relay waits for the handshake before it dials the target. So the
@@ -352,7 +375,7 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
             Runnable detach,
             Function<Handover.Outcome, byte[]> reply) {
         InetAddress client = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-        return switch (resolver.resolve(wanted.lookup(), table.get())) {
+        return switch (resolve(wanted.lookup(), client)) {
             case Resolution.ViaRelay target -> {
                 // After a restart of this peer, a node may resume before it registers again.
                 Optional<StreamPort> known = streamPorts.ofClient(source, client);

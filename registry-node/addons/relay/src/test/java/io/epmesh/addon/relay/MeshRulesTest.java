@@ -18,7 +18,6 @@ import io.epmesh.addon.relay.rules.RuleResult;
 import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
 import io.epmesh.addon.relay.rules.RuleResult.RuleWarning.Kind;
 import io.epmesh.addon.relay.rules.Sides;
-import io.epmesh.api.json.MeshJson;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.mesh.FakeNetwork;
 import io.epmesh.core.mesh.IdentityRenewal;
@@ -435,7 +434,6 @@ class MeshRulesTest {
                 new Replication(
                         temp,
                         "epmesh",
-                        MeshJson::mappings,
                         nodes,
                         _ -> new FakeNetwork(),
                         MeshRulesTest::failOnBug,

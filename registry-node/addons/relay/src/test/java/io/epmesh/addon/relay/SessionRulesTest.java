@@ -10,7 +10,6 @@ import io.epmesh.api.session.Failure;
 import io.epmesh.api.session.MeshCodec;
 import io.epmesh.api.session.Request;
 import io.epmesh.api.session.SessionHello;
-import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.session.SessionFixture;
 import java.io.IOException;
 import java.util.Collections;
@@ -36,11 +35,7 @@ class SessionRulesTest extends SessionFixture {
         MeshCodec.decodeWelcome(read());
         send(1, Request.of(RuleCalls.FIX, Optional.empty()));
 
-        assertFailure(
-                read(),
-                1,
-                ErrorCode.NOT_ALLOWED,
-                operator.refusal("", () -> ClientUser.ROOT_OR_OWN).orElseThrow());
+        assertFailure(read(), 1, ErrorCode.NOT_ALLOWED, operator.refusal());
         assertThat(mesh.writes).isEmpty();
     }
 

@@ -2,6 +2,7 @@ package io.epmesh.addon.relay.proxy;
 
 import io.epmesh.addon.relay.api.Gatekeeper;
 import io.epmesh.addon.relay.api.NotResumableReason;
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.lookup.StreamPort;
 import io.epmesh.core.lookup.Target;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /// Connects new cables to their target nodes, either directly or through a tunnel to another host's
@@ -85,6 +87,15 @@ final class Connector {
 
     void connect(Cable cable, Target destination, ConnectMode mode, Listener listener) {
         switch (destination) {
+            case Target.Direct direct when mode == ConnectMode.OPEN_STREAM && needsCheck(direct) ->
+                    dial(
+                            cable,
+                            direct.addresses().iterator(),
+                            listener,
+                            (channel, _) -> {
+                                var _ = channel.close();
+                                stream(cable, direct, mode, listener);
+                            });
             case Target.Direct direct
                     when mode != ConnectMode.PLAIN && direct.streams().isPresent() ->
                     stream(cable, direct, mode, listener);
@@ -95,6 +106,15 @@ final class Connector {
             case Target.Tunnelled(InetSocketAddress tunnel) ->
                     viaTunnel(cable, tunnel, mode, listener);
         }
+    }
+
+    /// Whether the caller may not use this host's loopback, and the node is on this host. Its
+    /// stream port must then lead to it only if its distribution port would.
+    private static boolean needsCheck(Target.Direct node) {
+        return node.addresses().stream().noneMatch(it -> it.getAddress().isLoopbackAddress())
+                && node.streams()
+                        .filter(it -> OwnAddresses.contains(it.address().getAddress()))
+                        .isPresent();
     }
 
     /// Polls for up to `left` until the target has registered with its restarted peer, so that a
@@ -189,11 +209,24 @@ final class Connector {
             if (mode == ConnectMode.OPEN_STREAM) {
                 cable.recordNotResumable(NotResumableReason.TARGET_WITHOUT_PORT);
             }
-            direct(cable, destination.addresses().iterator(), listener);
+            dial(
+                    cable,
+                    destination.addresses().iterator(),
+                    listener,
+                    (channel, address) ->
+                            join(
+                                    cable,
+                                    channel,
+                                    listener,
+                                    () -> keeper.allowsTls(cable.target(), address)));
         }
     }
 
-    private void direct(Cable cable, Iterator<InetSocketAddress> addresses, Listener listener) {
+    private void dial(
+            Cable cable,
+            Iterator<InetSocketAddress> addresses,
+            Listener listener,
+            BiConsumer<Channel, InetSocketAddress> connected) {
         InetSocketAddress address = addresses.next();
         ChannelFuture connecting =
                 bootstrap.clone().handler(new ChannelInboundHandlerAdapter()).connect(address);
@@ -201,13 +234,9 @@ final class Connector {
                 (ChannelFutureListener)
                         future -> {
                             if (future.isSuccess()) {
-                                join(
-                                        cable,
-                                        future.channel(),
-                                        listener,
-                                        () -> keeper.allowsTls(cable.target(), address));
+                                connected.accept(future.channel(), address);
                             } else if (addresses.hasNext() && !cable.isOver()) {
-                                direct(cable, addresses, listener);
+                                dial(cable, addresses, listener, connected);
                             } else {
                                 fail(cable, TunnelAnswer.NOT_REACHED, listener);
                             }

@@ -1,12 +1,13 @@
 package io.epmesh.addon.relay.proxy;
 
 import io.epmesh.core.lookup.Target;
+import java.net.InetAddress;
 import java.util.Optional;
 
 /// Finds this host's nodes for connections that arrive from other relays. Called on the relay's
 /// event loop, so it must not block.
 @FunctionalInterface
 public interface Targets {
-    /// Looks up the node that the remote relay asked for. Empty if this host has no such node.
-    Optional<Target.Direct> find(String target);
+    /// Looks up the node that the relay at `caller` asked for. Empty if this host has no such node.
+    Optional<Target.Direct> find(String target, InetAddress caller);
 }

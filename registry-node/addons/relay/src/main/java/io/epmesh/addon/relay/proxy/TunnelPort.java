@@ -15,6 +15,8 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.DecoderException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -82,7 +84,8 @@ final class TunnelPort extends ChannelInitializer<Channel> {
                 return;
             }
         }
-        Optional<Target.Direct> destination = settings.targets().find(request.target());
+        InetAddress caller = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        Optional<Target.Direct> destination = settings.targets().find(request.target(), caller);
         if (destination.isEmpty()) {
             answer(channel, TunnelAnswer.NO_SUCH_NODE);
             return;

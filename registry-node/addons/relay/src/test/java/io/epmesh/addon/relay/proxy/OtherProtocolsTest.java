@@ -58,7 +58,7 @@ class OtherProtocolsTest {
                 new TunnelSettings(
                         new InetSocketAddress(LOOPBACK, 0),
                         Optional::empty,
-                        _ -> Optional.of(near));
+                        (_, _) -> Optional.of(near));
         here = Relays.start(new ManualIoThread(), Optional.empty(), RelayLimits.DEFAULTS, keeper);
         there =
                 Relays.start(

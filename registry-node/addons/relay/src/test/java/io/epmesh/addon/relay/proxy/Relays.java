@@ -40,7 +40,7 @@ final class Relays implements AutoCloseable {
             throws IOException {
         TunnelSettings tunnel =
                 new TunnelSettings(
-                        new InetSocketAddress(LOOPBACK, 0), () -> key, _ -> Optional.of(near));
+                        new InetSocketAddress(LOOPBACK, 0), () -> key, (_, _) -> Optional.of(near));
         here = startWithoutTunnel(hereLoop, key, limits, keeper);
         there = start(thereLoop, Optional.of(tunnel), limits, keeper);
     }

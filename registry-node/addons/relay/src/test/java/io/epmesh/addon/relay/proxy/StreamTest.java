@@ -75,7 +75,7 @@ class StreamTest {
                 new TunnelSettings(
                         new InetSocketAddress(Nodes.LOOPBACK, 0),
                         Optional::empty,
-                        _ -> Optional.of(node));
+                        (_, _) -> Optional.of(node));
         last = Relays.start(lastLoop, Optional.of(tunnel), RelayLimits.DEFAULTS, Nodes.ANY_TLS);
         first =
                 span == Policy.Span.WHOLE

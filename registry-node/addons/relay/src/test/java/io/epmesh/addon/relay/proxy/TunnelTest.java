@@ -488,7 +488,7 @@ class TunnelTest {
         return new TunnelSettings(new InetSocketAddress(LOOPBACK, 0), Optional::empty, this::find);
     }
 
-    private Optional<Target.Direct> find(String name) {
+    private Optional<Target.Direct> find(String name, InetAddress caller) {
         return name.equals("b@h2")
                 ? Optional.of(new Target.Direct(List.of(address(target))))
                 : Optional.empty();

@@ -1,0 +1,53 @@
+package io.epmesh.addon.relay;
+
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.core.lookup.Resolution;
+import io.epmesh.core.lookup.Target;
+import io.epmesh.names.FullName;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Keeps other hosts and containers away from nodes that listen only on loopback, as they would be
+/// without a relay.
+///
+/// @param meshHosts the names of the mesh host, whose nodes are meant to be reached that way
+record LoopbackGuard(List<String> meshHosts) {
+    /// Replaces the loopback addresses of a node with other addresses of this host, at which it is
+    /// reached if it listens on all. Empty if there are none.
+    Optional<Target.Direct> fromOutside(FullName node, Target.Direct place) {
+        if (meshHosts.contains(node.host())
+                || place.addresses().stream().noneMatch(LoopbackGuard::isLoopback)) {
+            return Optional.of(place);
+        }
+        int port = place.addresses().getFirst().getPort();
+        Set<InetSocketAddress> others = new LinkedHashSet<>(place.addresses());
+        others.removeIf(LoopbackGuard::isLoopback);
+        Set<Class<?>> families = new HashSet<>();
+        for (InetAddress own : OwnAddresses.nonLoopback()) {
+            if (families.add(own.getClass())) {
+                others.add(new InetSocketAddress(own, port));
+            }
+        }
+        return others.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Target.Direct(List.copyOf(others)));
+    }
+
+    /// Applies [#fromOutside(FullName, Target.Direct)] if this relay dials the node itself.
+    Resolution fromOutside(Resolution found) {
+        return found instanceof Resolution.ViaRelay(var node, Target.Direct place, var info)
+                ? fromOutside(node, place)
+                        .<Resolution>map(it -> new Resolution.ViaRelay(node, it, info))
+                        .orElseGet(Resolution.Unknown::new)
+                : found;
+    }
+
+    private static boolean isLoopback(InetSocketAddress address) {
+        return address.getAddress().isLoopbackAddress() || address.getAddress().isAnyLocalAddress();
+    }
+}
