@@ -147,7 +147,7 @@ public final class Samples {
     public static final MappingEntry MAPPING =
             new MappingEntry(
                     FullName.parse("b@h2"),
-                    new MappingValue(Optional.of("db.test"), 8002, false),
+                    new MappingValue(Optional.of("db.test"), 8002, false, true),
                     "10.0.0.2",
                     Optional.of("h1"),
                     Instant.ofEpochMilli(1_763_637_188_000L),

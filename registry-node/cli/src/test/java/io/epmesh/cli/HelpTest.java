@@ -98,7 +98,8 @@ class HelpTest {
                           --format=FORMAT       table (default) or json
                           --epmd-port=PORT      port of the peer on this host
                           --config=FILE         configuration file with epmd-port and operator-file
-                          --operator-file=FILE  file with the operator token, if the peer has one
+                          --operator-file=FILE  file with the token for changes (default: the one that
+                                                the peer names)
                           -f, --follow          keep printing new events until interrupted
                           -h, --help            show this help
                           -V, --version         show the version

@@ -82,6 +82,7 @@ class DaemonTest {
             assertThat(lookup("a")).hasValue(9001);
             assertThat(lookup("a@here")).hasValue(9001);
             assertThat(namesHere(session)).extracting(NodeEntry::port).containsExactly(9001);
+            session.authorize(Optional.empty());
             assertThat(session.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001))
                     .isEqualTo(new WriteOutcome.Done());
             assertThat(lookup("d@elsewhere")).hasValue(8001);

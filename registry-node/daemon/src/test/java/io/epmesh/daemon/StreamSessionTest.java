@@ -139,16 +139,14 @@ class StreamSessionTest {
     private void cut(RuleCalls.Treatment treatment) throws IOException {
         RuleCalls.Groups sides = new RuleCalls.Groups(List.of("f*@here"), List.of("e*@here"));
         boolean isOneWay = treatment == RuleCalls.Treatment.STALL;
+        RegisteringClient operator = session("");
+        operator.authorize(peer.token());
         assertThat(
-                        session("")
-                                .ask(
-                                        Request.of(
-                                                RuleCalls.CUT,
-                                                new RuleCalls.Cut(
-                                                        sides,
-                                                        isOneWay,
-                                                        treatment,
-                                                        Optional.empty()))))
+                        operator.ask(
+                                Request.of(
+                                        RuleCalls.CUT,
+                                        new RuleCalls.Cut(
+                                                sides, isOneWay, treatment, Optional.empty()))))
                 .isInstanceOf(RuleCalls.Changed.class);
     }
 

@@ -257,14 +257,17 @@ public final class MeshState {
     /// @param port distribution port
     /// @param writer the host where it was added
     public void map(String full, String address, int port, String writer) {
+        map(full, new MappingValue(Optional.empty(), port, false), address, writer);
+    }
+
+    /// Adds the mapping of a member.
+    public void mapMember(String full, String address, int port) {
+        map(full, new MappingValue(Optional.empty(), port, false, true), address, "h1");
+    }
+
+    private void map(String full, MappingValue value, String address, String writer) {
         FullName node = FullName.parse(full);
-        NodeMapping mapping =
-                new NodeMapping(
-                        node,
-                        new MappingValue(Optional.empty(), port, false),
-                        address,
-                        writer,
-                        Optional.empty());
+        NodeMapping mapping = new NodeMapping(node, value, address, writer, Optional.empty());
         put(NodeMapping.key(node), mapping.encode());
     }
 

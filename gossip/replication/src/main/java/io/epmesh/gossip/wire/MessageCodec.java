@@ -444,7 +444,6 @@ public final class MessageCodec {
                         r ->
                                 new VersionVectorEntry(
                                         WriterId.read(r), r.i64("counter", 0), r.i64("hash"))),
-                // COMPAT(0.10.0): its message ends here.
                 in.hasMore() ? in.i64("brought") : 0);
     }
 
@@ -453,7 +452,9 @@ public final class MessageCodec {
         for (VersionVectorEntry summary : pull.summaries()) {
             out.put(summary.writer()).i64(summary.counter()).i64(summary.hash());
         }
-        out.i64(pull.broughtMillis());
+        if (pull.broughtMillis() != 0) {
+            out.i64(pull.broughtMillis());
+        }
     }
 
     private static Part part(FieldReader in) {

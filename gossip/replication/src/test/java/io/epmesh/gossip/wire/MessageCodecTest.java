@@ -64,6 +64,16 @@ class MessageCodecTest {
         assertThat(types).isEqualTo(all);
     }
 
+    @Test
+    void decode_mappingsPullWithMoreBytes_hasTheTimeOfBroughtWrites() {
+        byte[] plain = Golden.bytes("mappings-pull");
+        byte[] longer = Arrays.copyOf(plain, plain.length + Long.BYTES);
+        longer[longer.length - 1] = 5;
+
+        assertThat(((Message.MappingsPull) MessageCodec.decode(longer).message()).broughtMillis())
+                .isEqualTo(5);
+    }
+
     @ParameterizedTest
     @MethodSource("names")
     void decode_cutAtAnyByte_isMalformed(String name) {

@@ -60,7 +60,7 @@ class MappingTargetCodecTest {
         MappingCodec.entry(out, mapping);
 
         assertThat(out.toBytes().toString())
-                .endsWith("00000000" + (override ? "01" : "00") + BYTES);
+                .endsWith("00000000" + (override ? "01" : "00") + BYTES + "00");
         assertThat(MappingCodec.entry(new FieldReader(out.toBuffer()))).isEqualTo(mapping);
     }
 }

@@ -200,14 +200,17 @@ class MappingsImportCommandTest {
     }
 
     @Test
-    void peerWithAToken_refusesAnImportWithoutIt() throws Exception {
+    void peerWithAToken_refusesAnImportWithAnotherOne() throws Exception {
         Path token =
                 Files.writeString(Files.createTempFile(directory, "token", ""), "x".repeat(16));
         try (RunningPeer guarded =
                 RunningPeer.start(
                         directory.resolve("guarded"),
                         Map.of(ConfigurationKey.OPERATOR_FILE, token.toString()))) {
-            assertThat(imported(guarded, "a@here 1", 1)).contains("refused", "after 0 of 1");
+            Path other = Files.createTempFile(directory, "token", "");
+            Files.writeString(other, "y".repeat(16));
+            assertThat(imported(guarded, "a@here 1", 1, "--operator-file=" + other))
+                    .contains("refused", "after 0 of 1");
             assertThat(imported(guarded, "a@here 1", 0, "--operator-file=" + token))
                     .contains("1 added");
         }

@@ -196,7 +196,7 @@ class AccessRulesTest {
         AccessRules rules = rules("any", readers, "local");
         assertThat(rules.mayReadMesh(UNLISTED_HOST)).isFalse();
 
-        mesh.map("db@h9", "10.0.0.66", 9100);
+        mesh.mapMember("db@h9", "10.0.0.66", 9100);
         table = mesh.publish(table, 1);
         assertThat(rules.mayReadMesh(UNLISTED_HOST)).isEqualTo(expected);
         assertThat(rules.mayRegister(UNLISTED_HOST)).isFalse();

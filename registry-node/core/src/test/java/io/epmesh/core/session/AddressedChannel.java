@@ -18,6 +18,11 @@ class AddressedChannel extends EmbeddedChannel {
     }
 
     @Override
+    protected @Nullable SocketAddress localAddress0() {
+        return isActive() ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 4369) : null;
+    }
+
+    @Override
     protected @Nullable SocketAddress remoteAddress0() {
         return isActive() ? client : null;
     }

@@ -56,6 +56,7 @@ class MeshClientTest {
             assertThat(client.mappings()).containsExactly(Samples.MAPPING);
             assertThat(client.status()).isEqualTo(Samples.DIVERGED);
             assertThat(client.settings()).containsExactly(SETTING);
+            client.authorize(Optional.empty());
             assertThat(client.addMapping("b@h2", Optional.of("db"), 8002))
                     .isEqualTo(new WriteOutcome.Done());
             assertThat(client.removeMapping("b@h2")).isEqualTo(new WriteOutcome.Done());
@@ -81,6 +82,7 @@ class MeshClientTest {
             assertThatExceptionOfType(MeshClientException.Refused.class)
                     .isThrownBy(() -> client.names(Scope.MESH, Optional.of("")))
                     .withMessageContaining("expected: 1..1024");
+            client.authorize(Optional.empty());
             mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Refused("no"));
             assertThat(client.leave()).isEqualTo(new WriteOutcome.Refused("no"));
             mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Unknown("maybe"));
@@ -93,6 +95,7 @@ class MeshClientTest {
         mesh.result = new CompletableFuture<>();
         try (SessionServer server = new SessionServer(mesh, List.of(SETTING));
                 MeshClient client = connect(server.port())) {
+            client.authorize(Optional.empty());
             nanos.addAndGet(HANG.minus(SHORT).toNanos());
             assertThat(client.removeMapping("b@h2"))
                     .isEqualTo(

@@ -25,9 +25,19 @@ class MappedAddressesTest {
     }
 
     @Test
-    void address_ofTwoMappings_staysUntilBothAreRemoved() {
+    void address_ofAMappingThatIsNoMembers_isNotAdmitted() {
+        mesh.mapMember("a@h9", "10.0.0.9", 9100);
+        mesh.map("b@h8", "10.0.0.8", 9100);
+        assertThat(publish()).containsExactly(9);
+
         mesh.map("a@h9", "10.0.0.9", 9100);
-        mesh.map("b@h9", "10.0.0.9", 9101);
+        assertThat(publish()).isEmpty();
+    }
+
+    @Test
+    void address_ofTwoMappings_staysUntilBothAreRemoved() {
+        mesh.mapMember("a@h9", "10.0.0.9", 9100);
+        mesh.mapMember("b@h9", "10.0.0.9", 9101);
         assertThat(publish()).containsExactly(9);
 
         mesh.unmap("a@h9");
@@ -63,7 +73,7 @@ class MappedAddressesTest {
             String address = "10.0.0." + (2 + random.nextInt(8));
             String node = "n%d@far".formatted(random.nextInt(4));
             switch (random.nextInt(5)) {
-                case 0 -> mesh.map(node, address, 9100);
+                case 0 -> mesh.mapMember(node, address, 9100);
                 case 1 -> mesh.unmap(node);
                 case 2 -> follow(node, peer);
                 case 3 -> mesh.describe(peer, address, "h" + (2 + random.nextInt(3)));
@@ -82,7 +92,7 @@ class MappedAddressesTest {
         NodeMapping mapping =
                 new NodeMapping(
                         node,
-                        new MappingValue(Optional.empty(), 9100, false),
+                        new MappingValue(Optional.empty(), 9100, false, true),
                         "10.0.0." + peer,
                         "h1",
                         Optional.of(host));

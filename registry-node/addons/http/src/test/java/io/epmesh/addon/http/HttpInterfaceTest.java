@@ -126,7 +126,7 @@ class HttpInterfaceTest {
                         "address":"10.0.0.2","port":8002,"writer":"h1",\
                         "when":"2025-11-20T11:13:08Z","conflicts":[{"address":"10.0.0.3",\
                         "port":8003,"when":"1970-01-01T00:00:00.001Z"}],"override":false,\
-                        "target":{"address":"10.0.0.2"}}]}\
+                        "member":true,"target":{"address":"10.0.0.2"}}]}\
                         """);
     }
 
