@@ -59,6 +59,14 @@ groups:
           summary: "{{ $labels.instance }} has quarantined {{ $value }} peers."
           description: They published more than a peer may, so lookups of their nodes fail. Look for a program that registers names in a loop.
 
+      - alert: EpmeshClusterSplit
+        expr: epmesh_cluster_nodes{state="split"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} nodes on {{ $labels.instance }} lack connections of their cluster."
+          description: Run epmesh cluster to see which nodes they lack, and epmesh doctor with one of those names to see why.
+
       - alert: EpmeshConflicts
         expr: epmesh_conflicts > 0
         for: 2m

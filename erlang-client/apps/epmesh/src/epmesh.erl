@@ -6,6 +6,7 @@
 
 -export([add_node/2, add_node/3, remove_node/1, list_nodes/0]).
 -export([names/0, lookup/1, subscribe/0, unsubscribe/1, info/0, diagnose/1]).
+-export([drain/0, undrain/0]).
 -export([cut_cables/2, cut_cables/3, partition/1, partition/2, slow_cables/2, slow_cables/3]).
 -export([fix_rule/1, fix_cables/2, fix_cables/0, cables/0]).
 
@@ -171,6 +172,16 @@ fix_cables() ->
 -spec cables() -> [epmesh_codec:row()] | {error, reason()}.
 cables() ->
     ask_list(cables).
+
+%% @doc Takes this node out of its cluster. It stays registered, and no node connects to it by itself.
+-spec drain() -> ok | {error, reason()}.
+drain() ->
+    epmesh_drain:drain().
+
+%% @doc Ends a drain, and returns when the other nodes have been tried.
+-spec undrain() -> ok | {error, reason()}.
+undrain() ->
+    epmesh_drain:undrain().
 
 %% @doc The state of the client: link, peer, registration, streams.
 -spec info() -> #{atom() => term()}.

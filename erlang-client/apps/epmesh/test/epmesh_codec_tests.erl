@@ -35,6 +35,7 @@ requests() ->
         {"add-late", {add_late, <<"b@h2">>, <<"db">>, 8002, 16#010203040506}},
         {"remove-late", {remove_late, <<"b@h2">>, 16#010203040506}},
         {"ping", ping},
+        {"report", {cluster, <<"a@h1">>, {split, 9, [<<"b@h2">>], <<"refused">>}}},
         {"watch", {watch, undefined, undefined}},
         {"watch-resume", {watch, <<"rabbit*@*">>, ?VERSION}},
         {"unwatch", {unwatch, ?ANSWERED}},

@@ -5,7 +5,7 @@
 -behaviour(gen_server).
 
 -export([start/1, start_supervised/2, start_link/2]).
--export([await/1, longest_start_ms/0]).
+-export([await/1, rejoin/1, leave_out/2, longest_start_ms/0]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -import(epmesh_times, [ms/1, now_ms/0]).
@@ -15,13 +15,16 @@
     names :: [node(), ...],
     %% The monotonic time of the next attempt, or the monitor of the current one.
     next :: integer() | reference(),
-    refusals = 0 :: non_neg_integer()
+    refusals = 0 :: non_neg_integer(),
+    %% The result of the last attempt.
+    last = connected :: term()
 }).
 
 -record(state, {
     patterns :: epmesh_pattern:patterns(),
     dialler :: epmesh_dial:dialler(),
     search :: epmesh_problems:search(),
+    split = epmesh_split:new() :: epmesh_split:split(),
     targets = #{} :: #{Listed :: binary() => #target{}},
     %% Startup waits first for the peer, then for the first connection attempts, and if those have
     %% timed out, perhaps for a later one. No callback blocks for this, because a purge of old code
@@ -61,6 +64,14 @@ await({ok, Restarter} = Started) ->
 await(NotStarted) ->
     NotStarted.
 
+%% Tries all nodes at once, after a drain, and returns when they have been tried.
+-spec rejoin(Server :: pid()) -> ok.
+rejoin(Server) -> epmesh_restarter:call(Server, rejoin, ok).
+
+%% Treats a node as drained, before the mesh says so.
+-spec leave_out(Server :: pid(), Node :: binary()) -> ok.
+leave_out(Server, Node) -> epmesh_restarter:call(Server, {leave_out, Node}, ok).
+
 %% Starts under an epmesh_restarter.
 -spec start_supervised(Patterns :: term(), epmesh_dial:dialler()) -> {ok, pid()} | {error, term()}.
 start_supervised(Given, Dialler) ->
@@ -77,6 +88,7 @@ start_link(Patterns, Dialler) ->
     gen_server:start_link(?MODULE, State, []).
 
 init(State) ->
+    ok = epmesh_shared_state:set_cluster_view(none),
     {ok, State, {continue, start}}.
 
 handle_continue(start, State) ->
@@ -88,7 +100,20 @@ handle_continue(start, State) ->
 handle_call(await, _From, #state{phase = running} = State) ->
     {reply, ok, State};
 handle_call(await, From, #state{awaiting = Others} = State) ->
-    {noreply, State#state{awaiting = [From | Others]}}.
+    {noreply, State#state{awaiting = [From | Others]}};
+handle_call(rejoin, From, #state{phase = running, targets = Targets} = State) ->
+    Due = State#state{targets = maps:map(fun(_, It) -> due_by(now_ms(), It) end, Targets)},
+    {noreply, attempt_all(Due#state{wait = undefined, awaiting = [From]})};
+handle_call(rejoin, _From, State) ->
+    {reply, ok, State};
+handle_call({leave_out, Node}, _From, #state{targets = Targets} = State) ->
+    Mark = fun(_, #target{entry = Entry, names = Names} = Target) ->
+        case lists:any(fun(Name) -> atom_to_binary(Name, utf8) =:= Node end, Names) of
+            true -> Target#target{entry = Entry#{drained => true}};
+            false -> Target
+        end
+    end,
+    {reply, ok, State#state{targets = maps:map(Mark, Targets)}}.
 
 handle_cast(_, State) ->
     {noreply, State}.
@@ -118,7 +143,7 @@ handle_info(poll_peer, State) ->
 handle_info(start_over, #state{phase = {attempts, _}} = State) ->
     {noreply, await_connection(State#state{phase = connection})};
 handle_info(tick, State) ->
-    {noreply, await_connection(review(tick(State)))};
+    {noreply, await_connection(check_split(review(tick(State))))};
 handle_info(refresh, State) ->
     _ = erlang:send_after(ms(refresh), self(), refresh),
     {noreply, refresh(State)};
@@ -162,11 +187,14 @@ outage_as_logged() ->
     end.
 
 begin_attempts(State) ->
-    _ = erlang:send_after(ms(start), self(), start_over),
     _ = erlang:send_after(ms(refresh), self(), refresh),
-    #state{targets = Targets} = Begun = tick(State),
+    attempt_all(tick(State)).
+
+attempt_all(#state{targets = Due, dialler = Dialler} = State) ->
+    _ = erlang:send_after(ms(start), self(), start_over),
+    Targets = dial_due(Due, Dialler),
     Attempts = [Next || #target{next = Next} <- maps:values(Targets), is_reference(Next)],
-    await_attempts([], Begun#state{phase = {attempts, Attempts}}).
+    await_attempts([], State#state{targets = Targets, phase = {attempts, Attempts}}).
 
 await_attempts(Ended, #state{phase = {attempts, Attempts}} = State) ->
     case Attempts -- Ended of
@@ -177,12 +205,19 @@ await_attempts(_Ended, State) ->
     await_connection(State).
 
 await_connection(#state{phase = connection, wait = Wait} = State) ->
-    case Wait =/= undefined andalso epmesh_wait:is_set(Wait) andalso not is_connected(State) of
-        true -> await_knowledge(missing(State), Wait);
-        false -> run(State)
+    case Wait =:= undefined orelse epmesh_drained:is_drained() of
+        true -> run(State);
+        false -> await_knowledge(obstacle(count_connected(State), Wait, State), Wait)
     end;
 await_connection(State) ->
     State.
+
+obstacle(Connected, Wait, State) ->
+    case {epmesh_wait:wanted(Wait), epmesh_wait:is_set(Wait)} of
+        {Wanted, _} when Connected < Wanted -> {{nodes, Connected, Wanted}, State};
+        {_, true} when Connected =:= 0 -> missing(State);
+        _ -> {none, State}
+    end.
 
 await_knowledge({none, State}, _Wait) ->
     run(State);
@@ -192,9 +227,13 @@ await_knowledge({Obstacle, State}, Wait) ->
         false -> State
     end.
 
-is_connected(#state{targets = Targets, dialler = Dialler}) ->
-    All = [Name || #target{names = Names} <- maps:values(Targets), Name <- Names],
-    All -- epmesh_dial:connected(Dialler) =/= All.
+count_connected(#state{targets = Targets, dialler = Dialler}) ->
+    Connected = maps:from_list([{Node, true} || Node <- epmesh_dial:connected(Dialler)]),
+    length([Target || Target <- maps:values(Targets), is_connected(Target, Connected)]).
+
+is_connected(#target{entry = Entry, names = Names}, Connected) ->
+    lists:any(fun(Name) -> is_map_key(Name, Connected) end, Names) orelse
+        epmesh_dial:is_connected_by_alias(Entry).
 
 %% What keeps a node without a connection from knowing that it is the first. The names are listed
 %% again, because those of a host that has just returned may not have arrived here.
@@ -213,6 +252,7 @@ unreached(#state{targets = Targets}) ->
         Name
      || #target{names = [Name | _], entry = Entry, refusals = 0} <- maps:values(Targets),
         #{state := up, source := Source} <- [Entry],
+        not is_map_key(drained, Entry),
         Source =:= live orelse Source =:= adopted
     ].
 
@@ -226,8 +266,20 @@ refresh(Before) ->
     State = subscribe(Before),
     case epmesh_directory:names() of
         {error, _} -> State;
-        Listed -> listed(with_other_peers(Listed, State), State)
+        Listed -> listed(with_other_peers(keep_drained(Listed, State), State), State)
     end.
+
+%% While the peer is down, the cached entries lack what leave_out/2 has added.
+keep_drained(Entries, #state{outage = none}) ->
+    Entries;
+keep_drained(Entries, #state{targets = Targets}) ->
+    [
+        case Targets of
+            #{Node := #target{entry = #{drained := true}}} -> Entry#{drained => true};
+            _ -> Entry
+        end
+     || #{node := Node} = Entry <- Entries
+    ].
 
 subscribe(#state{subscribed = Subscribed} = State) ->
     Now = Subscribed orelse epmesh_session:subscribe(self()) =/= {error, no_peer},
@@ -276,9 +328,13 @@ tick(#state{targets = Targets, dialler = Dialler} = State) ->
 
 dial_due(Targets, Dialler) ->
     Now = now_ms(),
-    Belongs = map_size(Targets) > 0 andalso epmesh_name_status:belongs(),
+    Belongs =
+        map_size(Targets) > 0 andalso not epmesh_drained:is_drained() andalso
+            epmesh_name_status:belongs(),
     Connected = epmesh_dial:connected(Dialler),
     Dial = fun
+        (_, #target{entry = #{drained := true}} = Target) ->
+            Target;
         (_, #target{next = Due} = Target) when Belongs, is_integer(Due), Due =< Now ->
             #target{entry = Entry, names = Names} = Target,
             case lists:any(fun(Name) -> lists:member(Name, Connected) end, Names) of
@@ -295,7 +351,17 @@ attempted(Monitor, Result, #state{targets = Targets} = State) ->
         (_, #target{next = Next} = Target) when Next =:= Monitor -> schedule(Result, Target);
         (_, Target) -> Target
     end,
-    State#state{targets = maps:map(Schedule, Targets)}.
+    Reached = [
+        Node
+     || Result =:= connected, {Node, #target{next = Next}} <- maps:to_list(Targets), Next =:= Monitor
+    ],
+    Split = lists:foldl(fun epmesh_split:connected/2, State#state.split, Reached),
+    State#state{targets = maps:map(Schedule, Targets), split = Split}.
+
+due_by(Time, #target{next = Next} = Target) when is_integer(Next), Next > Time ->
+    Target#target{next = Time};
+due_by(_Time, Target) ->
+    Target.
 
 %% Schedules the next attempt. A crash of the user's connect function fills the log as a refusal
 %% does, so it gets the same backoff.
@@ -306,7 +372,41 @@ schedule(Result, #target{refusals = Before} = Target) ->
             unreachable -> 0;
             _ -> Before + 1
         end,
-    Target#target{next = now_ms() + epmesh_dial:pause_ms(Refusals), refusals = Refusals}.
+    Next = now_ms() + epmesh_dial:pause_ms(Refusals),
+    Target#target{next = Next, refusals = Refusals, last = Result}.
+
+%% Reporting a split.
+
+check_split(#state{targets = Targets, search = Search, split = Before} = State) ->
+    Connected = maps:from_list([{Node, true} || Node <- epmesh_dial:connected(State#state.dialler)]),
+    Mismatched = epmesh_problems:mismatched(maps:keys(Connected), Search),
+    Lost = [
+        {Node, Target}
+     || {Node, #target{entry = #{state := up} = Entry} = Target} <- maps:to_list(Targets),
+        map_get(port, Entry) > 0,
+        not is_map_key(drained, Entry),
+        not is_connected(Target, Connected)
+    ],
+    Missing =
+        [{Node, cause(Target, Search)} || {Node, Target} <- Lost] ++
+            [{Node, name_kind} || Node <- Mismatched],
+    Split =
+        case epmesh_drained:is_drained() of
+            true -> epmesh_split:new();
+            false -> epmesh_split:next(Missing, Missing =/= [] orelse map_size(Targets) > 0, Before)
+        end,
+    ok = epmesh_shared_state:set_cluster_view(epmesh_split:view(Split)),
+    %% A lost connection is tried before it counts. Otherwise a node that global disconnects again
+    %% and again, because of a fault between two others, would report a split now and then.
+    Soon = [
+        {Node, due_by(now_ms() + ms(split) div 2, Target)}
+     || {Node, #target{last = connected} = Target} <- Lost
+    ],
+    State#state{split = Split, targets = maps:merge(Targets, maps:from_list(Soon))}.
+
+cause(#target{last = unreachable}, _Search) -> unreachable;
+cause(#target{last = refused}, Search) -> epmesh_problems:cause_of_refusal(Search);
+cause(_Target, _Search) -> unknown.
 
 %% Reporting configuration problems and outages of the peer.
 

@@ -2,7 +2,7 @@
 %% reason is the result.
 -module(epmesh_dial).
 
--export([start/3, connected/1, pause_ms/1]).
+-export([start/3, connected/1, is_connected_by_alias/1, pause_ms/1]).
 
 -export_type([call/0, dialler/0, result/0]).
 
@@ -49,6 +49,7 @@ dial(Entry, Names, #{connect := {Module, Function, Args}}) ->
 
 %% Whether the entry's node is already connected under another host name. Dialling it by a wrongly
 %% guessed name would make it conclude that this node has restarted, and drop the connection.
+-spec is_connected_by_alias(epmesh:entry()) -> boolean().
 is_connected_by_alias(#{node := Listed, address := Address} = Entry) ->
     Addresses = [Address | maps:get(other_addresses, Entry, [])],
     IsAlias = fun(Node) ->

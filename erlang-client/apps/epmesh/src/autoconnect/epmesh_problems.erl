@@ -5,6 +5,7 @@
 -module(epmesh_problems).
 
 -export([new/1, listed/2, changed/2, gone/2, diagnosed/3, review/3, report_loopback_name/0]).
+-export([mismatched/2, cause_of_refusal/1]).
 
 -export_type([search/0, problem/0, target/0]).
 
@@ -55,6 +56,8 @@ matched(Node, _IsMismatched = true, #search{mismatched = Mismatched} = Search) -
 matched(Node, false, Search) ->
     gone(Node, Search).
 
+is_mismatched(#{drained := true}) ->
+    false;
 is_mismatched(#{node := Node, type := normal, state := up} = Entry) ->
     is_alive() andalso not epmesh_auto_variable:skips(Node) andalso
         epmesh_candidates:is_other_kind(Entry);
@@ -138,15 +141,24 @@ by_pattern(#search{patterns = Patterns}) ->
 unmatched([]) -> "EPMESH_AUTO_CONNECT has no valid pattern";
 unmatched(Texts) -> ["no name matches ", lists:join(",", Texts), ", not even its own"].
 
-by_name(_Connected, #search{mismatched = Mismatched}) when map_size(Mismatched) =:= 0 ->
-    [];
-by_name(Connected, #search{mismatched = Mismatched}) ->
-    Apart = maps:without([atom_to_binary(Node, utf8) || Node <- [node() | Connected]], Mismatched),
-    Facts = #{cause => name_kind, own => epmesh_diagnosis:own_name_kind()},
+by_name(Connected, Search) ->
     [
         from_finding(epmesh_causes:with_text(Facts#{node => Node}))
-     || Node <- lists:sublist(maps:keys(Apart), 1)
+     || Node <- lists:sublist(mismatched(Connected, Search), 1),
+        Facts <- [#{cause => name_kind, own => epmesh_diagnosis:own_name_kind()}]
     ].
+
+%% The matching nodes that this node cannot dial, because their names are of the other kind.
+-spec mismatched(Connected :: [node()], search()) -> [binary()].
+mismatched(_Connected, #search{mismatched = Mismatched}) when map_size(Mismatched) =:= 0 ->
+    [];
+mismatched(Connected, #search{mismatched = Mismatched}) ->
+    Own = [atom_to_binary(Node, utf8) || Node <- [node() | Connected]],
+    maps:keys(maps:without(Own, Mismatched)).
+
+-spec cause_of_refusal(search()) -> atom().
+cause_of_refusal(Search) ->
+    hd([Cause || {Cause, _Text, _Advice} <- by_refusal(Search)] ++ [refused]).
 
 from_finding(#{cause := Cause, node := Node, text := Text}) ->
     problem(Cause, [epmesh_self:name(), " cannot connect to ", Node], [

@@ -6,7 +6,7 @@
 %% whether other nodes run.
 -module(epmesh_wait).
 
--export([start/0, longest_ms/0, is_set/1, has_run_out/1, names/1, names_of_all_hosts/0]).
+-export([start/0, longest_ms/0, is_set/1, wanted/1, has_run_out/1, names/1, names_of_all_hosts/0]).
 -export([retry_session/0, report/2]).
 
 -export_type([wait/0, obstacle/0]).
@@ -16,13 +16,15 @@
 -define(DEFAULT_SECONDS, 5).
 -define(MAX_SECONDS, 86400).
 
--opaque wait() :: {default | set, Seconds :: non_neg_integer(), Deadline :: integer()}.
+-opaque wait() ::
+    {default | set, Seconds :: non_neg_integer(), Deadline :: integer(), Nodes :: non_neg_integer()}.
 
 %% What a node waits for.
 -type obstacle() ::
     {no_answer, epmesh_session:failure()}
     | other_peers
     | own_name
+    | {nodes, Connected :: non_neg_integer(), Wanted :: pos_integer()}
     | {hosts, [binary(), ...]}
     | {connection, [node(), ...]}.
 
@@ -34,35 +36,55 @@ start() ->
             logger:error("epmesh: ~s: ~0tp (expected: 0..~b). This start waits up to ~b s.", [
                 Setting, Given, ?MAX_SECONDS, Seconds
             ]),
-            {set, Seconds, now_ms() + 1000 * Seconds};
+            {set, Seconds, now_ms() + 1000 * Seconds, wanted_nodes()};
         {Kind, Seconds} ->
-            {Kind, Seconds, now_ms() + 1000 * Seconds}
+            {Kind, Seconds, now_ms() + 1000 * Seconds, wanted_nodes()}
     end.
+
+wanted_nodes() ->
+    case given("EPMESH_WAIT_NODES", wait_nodes) of
+        undefined ->
+            0;
+        {_Setting, N} when is_integer(N), N >= 0 ->
+            N;
+        {Setting, Given} ->
+            logger:error("epmesh: ~s: ~0tp (expected: a number). This start ignores it.", [
+                Setting, Given
+            ]),
+            0
+    end.
+
+%% How many other nodes must be connected.
+-spec wanted(wait()) -> non_neg_integer().
+wanted({_Kind, _Seconds, _Deadline, Nodes}) -> Nodes.
 
 -spec longest_ms() -> non_neg_integer().
 longest_ms() -> 1000 * element(2, setting()).
 
 %% Whether the user has set the wait.
 -spec is_set(wait()) -> boolean().
-is_set({Kind, _Seconds, _Deadline}) -> Kind =:= set.
+is_set({Kind, _Seconds, _Deadline, _Nodes}) -> Kind =:= set.
 
 %% If Erlang's own epmd holds the host's port, the host may have no peer at all. But erl also
 %% launches that epmd while the peer is stopped, so a wait that the user has set still applies.
 -spec has_run_out(wait()) -> boolean().
-has_run_out({Kind, _Seconds, Deadline}) ->
+has_run_out({Kind, _Seconds, Deadline, _Nodes}) ->
     now_ms() >= Deadline orelse (Kind =:= default andalso is_at_local_epmd()).
 
 setting() ->
-    case {os:getenv("EPMESH_WAIT_SECONDS", ""), application:get_env(epmesh, wait_seconds)} of
-        {"", undefined} ->
-            {default, ?DEFAULT_SECONDS};
-        {"", {ok, Given}} ->
-            seconds("wait_seconds", Given);
-        {Text, _} ->
-            case string:to_integer(Text) of
-                {Number, ""} -> seconds("EPMESH_WAIT_SECONDS", Number);
-                _ -> seconds("EPMESH_WAIT_SECONDS", Text)
-            end
+    case given("EPMESH_WAIT_SECONDS", wait_seconds) of
+        undefined -> {default, ?DEFAULT_SECONDS};
+        {Setting, Given} -> seconds(Setting, Given)
+    end.
+
+%% The value of a variable, or else of the application's setting, with the name of its source.
+given(Variable, Key) ->
+    Text = os:getenv(Variable, ""),
+    case {Text, string:to_integer(Text), application:get_env(epmesh, Key)} of
+        {"", _, undefined} -> undefined;
+        {"", _, {ok, Given}} -> {atom_to_list(Key), Given};
+        {_, {Number, ""}, _} -> {Variable, Number};
+        _ -> {Variable, Text}
     end.
 
 seconds(_Setting, N) when is_integer(N), N >= 0, N =< ?MAX_SECONDS -> {set, N};
@@ -71,7 +93,7 @@ seconds(Setting, Given) -> {{invalid, Setting, Given}, ?DEFAULT_SECONDS}.
 %% The entries of the mesh, once the node may rely on them. The source is `peer` if the session's
 %% peer vouches for them, and `others` if they must be completed by the other listed peers.
 -spec names(wait()) -> {peer | others, [epmesh:entry()]} | {waiting, obstacle()}.
-names({Kind, _Seconds, _Deadline}) ->
+names({Kind, _Seconds, _Deadline, _Nodes}) ->
     case ask_peer(Kind) of
         {ok, {_, true}} ->
             list(peer);
@@ -129,15 +151,18 @@ is_at_local_epmd() ->
 
 %% Logs that the node starts although the obstacle remains.
 -spec report(obstacle(), wait()) -> ok.
-report(own_name, {default, _Seconds, _Deadline}) ->
+report(own_name, {default, _Seconds, _Deadline, _Nodes}) ->
     %% epmesh_name_status logs the reason.
     ok;
-report(Obstacle, {Kind, Seconds, Deadline}) ->
+report(Obstacle, {Kind, Seconds, Deadline, _Nodes}) ->
     Waited = Seconds - max(0, ceil((Deadline - now_ms()) / 1000)),
-    logger:warning(
-        "epmesh: this node starts without the nodes of other hosts after waiting ~b s: ~ts~s",
-        [Waited, explain(Obstacle), [" To wait longer, set EPMESH_WAIT_SECONDS." || Kind =/= set]]
-    ).
+    Advice = [" To wait longer, set EPMESH_WAIT_SECONDS." || Kind =/= set],
+    logger:warning("epmesh: this node starts ~s after waiting ~b s: ~ts~s", [
+        outcome(Obstacle), Waited, explain(Obstacle), Advice
+    ]).
+
+outcome({nodes, _Connected, _Wanted}) -> "with too few other nodes";
+outcome(_Obstacle) -> "without the nodes of other hosts".
 
 explain({no_answer, Failure}) ->
     epmesh_outage:explain(Failure);
@@ -151,6 +176,8 @@ explain(own_name) ->
         ["the peer at ", epmesh_connector:describe(), " does not list it under its name. "],
         "\"epmesh doctor\" on that peer's host says why."
     ];
+explain({nodes, Connected, Wanted}) ->
+    io_lib:format("~b of ~b are connected.", [Connected, Wanted]);
 explain({hosts, Hosts}) ->
     ["no peer answers on ", first_of(Hosts), ". Run \"epmesh forget\" for a host that is gone."];
 explain({connection, Nodes}) ->

@@ -14,10 +14,12 @@
 -export([set_host_addresses/3, host_addresses/2]).
 -export([set_host/2, host/1, set_registration/1, registration/0]).
 -export([set_name_status/1, name_status/0, set_problems/1, problems/0]).
+-export([session/0, set_cluster_view/1, cluster_views/0]).
 -export([count_resumption/0, resumptions/0, add_subscriber/2, remove_subscriber/1, subscribers/0]).
 
 -type peer() :: #{
     peer := binary(),
+    session := reference(),
     ask_for_routes := boolean(),
     through_peer := boolean(),
     stream_address := inet:ip_address() | undefined,
@@ -52,6 +54,10 @@ peer_features() -> get(peer, #{}).
 
 -spec peer_id() -> binary() | none.
 peer_id() -> of_peer(peer, none).
+
+%% Differs for each session.
+-spec session() -> reference() | none.
+session() -> of_peer(session, none).
 
 -spec asks_for_routes() -> boolean().
 asks_for_routes() -> of_peer(ask_for_routes, false).
@@ -177,6 +183,22 @@ set_problems(Problems) -> set(problems, Problems).
 
 -spec problems() -> problems().
 problems() -> get(problems, []).
+
+%% What each running epmesh_autoconnect knows of its connections. Written by that server.
+
+-spec set_cluster_view(epmesh_split:view()) -> ok.
+set_cluster_view(View) -> set_if_started({cluster_view, self()}, View).
+
+%% Also removes the views of servers that have ended.
+-spec cluster_views() -> [{pid(), epmesh_split:view()}].
+cluster_views() ->
+    try ets:match(?MODULE, {{cluster_view, '$1'}, '$2'}) of
+        All ->
+            _ = [ets:delete(?MODULE, {cluster_view, P}) || [P, _] <- All, not is_process_alive(P)],
+            [{Server, View} || [Server, View] <- All, is_process_alive(Server)]
+    catch
+        error:badarg -> []
+    end.
 
 %% Counts a connection that has resumed after an interruption. Called by epmesh_streams.
 

@@ -233,6 +233,8 @@ default(candidates) -> {limit, 2000};
 default(refusal) -> {limit, 3000};
 %% The interval between attempts to reach a node. Only an attempt shows that a partition has ended.
 default(connect_again) -> {pause, 10000};
+%% How long a connection must be missing before a node reports a split.
+default(split) -> {pause, 10000};
 %% The backoff after a refused connection, which both nodes log. It doubles from first to last.
 default(first_refused) -> {pause, 5000};
 default(last_refused) -> {pause, 300000};

@@ -21,6 +21,8 @@ init([]) ->
 %% Starts as the setting auto_connect says: false, true, a pattern or a list of patterns.
 -spec auto_connect() -> {ok, pid()} | ignore | {error, term()}.
 auto_connect() ->
+    %% Others may have connected before the setting drained was loaded.
+    _ = [epmesh_drain:drain() || epmesh_drained:is_drained(), nodes() =/= []],
     case {epmesh_auto_variable:applies(), application:get_env(epmesh, auto_connect, false)} of
         {true, _} ->
             _ = epmesh_autoconnect:await(epmesh_boot:ensure_connecting()),

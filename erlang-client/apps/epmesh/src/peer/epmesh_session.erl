@@ -346,15 +346,19 @@ greet(Socket, Data) ->
 welcome(Welcome, Socket, Data) ->
     Features = maps:with([peer, ask_for_routes, through_peer], Welcome),
     ok = epmesh_shared_state:set_peer(Features#{
+        session => make_ref(),
         address => remote_address(inet:peername(Socket)),
         stream_address => epmesh_streams_api:address(Welcome, Socket),
         has_other_peers => epmesh_peer_choice:has_others()
     }),
-    {Frames, Requests} = epmesh_requests:opened(Data#data.requests),
+    {Opening, Opened} = epmesh_requests:opened(Data#data.requests),
+    %% This precedes the registration, so that the peer never lists a drained node without its mark.
+    Drained = [{cluster, <<>>, drained} || epmesh_drained:is_drained()],
+    {First, Requests} = epmesh_requests:tell(Drained, Opened),
     Up = Data#data{
         requests = Requests, welcome = Welcome, outage = undefined, retry_ms = ms(first_retry)
     },
-    case gen_tcp:send(Socket, Frames) of
+    case gen_tcp:send(Socket, First ++ Opening) of
         ok ->
             ok = announce({up, Socket}, Up),
             ping({up, Socket}, Up);

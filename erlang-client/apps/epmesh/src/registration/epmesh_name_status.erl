@@ -1,5 +1,5 @@
 %% Tracks whether this node holds its name in the mesh, and logs when that changes. Also reports the
-%% node's configuration problems to the peer (the epmesh daemon).
+%% node's configuration problems and its cluster state to the peer (the epmesh daemon).
 %%
 %% A node that does not hold its name must not connect automatically. Other nodes would mistake it
 %% for a restart of the name's holder, and drop their connections to the holder.
@@ -7,7 +7,7 @@
 
 -behaviour(gen_server).
 
--export([start_link/0, belongs/0, set_problems/2]).
+-export([start_link/0, belongs/0, set_problems/2, report_cluster/0]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([status/0]).
@@ -44,13 +44,21 @@ belongs() ->
 set_problems(Owner, Problems) ->
     gen_server:cast(?MODULE, {problems, Owner, Problems}).
 
+%% Sends the node's cluster state now, instead of at the next check.
+-spec report_cluster() -> ok | {error, epmesh_session:failure()}.
+report_cluster() ->
+    epmesh_restarter:call(?MODULE, report_cluster, {error, no_peer}).
+
 init([]) ->
     _ = erlang:send_after(ms(name_check), self(), check),
     _ = erlang:send_after(ms(connect_again), self(), check_conflict),
-    {ok, booting}.
+    {ok, {booting, none}}.
 
 handle_call(belongs, _From, State) ->
-    {reply, check(epmesh_self:listener()), State}.
+    {reply, check(epmesh_self:listener()), State};
+handle_call(report_cluster, _From, {Phase, Before}) ->
+    {Outcome, Sent} = epmesh_cluster_report:send(Before),
+    {reply, Outcome, {Phase, Sent}}.
 
 handle_cast({problems, Owner, Problems}, State) when is_pid(Owner) ->
     Others = lists:keydelete(Owner, 1, epmesh_shared_state:problems()),
@@ -59,15 +67,16 @@ handle_cast({problems, Owner, Problems}, State) when is_pid(Owner) ->
 handle_cast(_, State) ->
     {noreply, State}.
 
-handle_info(check, State) ->
+handle_info(check, {Phase, Before} = State) ->
     _ = erlang:send_after(ms(name_check), self(), check),
-    case State =:= running orelse epmesh_self:is_kernel_started() of
+    case Phase =:= running orelse epmesh_self:is_kernel_started() of
         true ->
             _ = check(epmesh_self:listener()),
             ok = send_problems(epmesh_shared_state:problems()),
-            {noreply, running};
+            _ = [epmesh_drained:check_setting() || Phase =:= booting],
+            {noreply, {running, send_cluster(epmesh_shared_state:outage(), Before)}};
         false ->
-            {noreply, booting}
+            {noreply, State}
     end;
 handle_info(check_conflict, State) ->
     _ = erlang:send_after(ms(connect_again), self(), check_conflict),
@@ -78,6 +87,9 @@ handle_info(_, State) ->
 
 terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
+
+send_cluster(undefined, Before) -> element(2, epmesh_cluster_report:send(Before));
+send_cluster(_Outage, Before) -> Before.
 
 %% Sends the problems to the peer at every check, because the peer forgets them when the session
 %% ends. The answer is ignored, since the next check sends them again.

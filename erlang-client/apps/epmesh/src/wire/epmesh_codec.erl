@@ -12,6 +12,7 @@
 -export_type([request/0, message/0, node_record/0, node_info/0, mapping/0, peer/0]).
 -export_type([answer/0, version/0, registration/0, raw/0]).
 -export_type([welcome/0, remark/0, row/0, effect/0, mode/0, outcome/0, lag/0]).
+-export_type([cluster_state/0]).
 
 -import(epmesh_fields, [string_field/1, optional_field/2, list/2, choice/2, bool/1]).
 -import(epmesh_fields, [u16/1, u32/1, i64/1, string/1, optional/2]).
@@ -63,6 +64,7 @@
     | {connect, Node :: binary(), mode(), Ticket :: binary() | undefined}
     | {register, registration()}
     | {stopping, boolean()}
+    | {cluster, Node :: binary(), cluster_state()}
     | {problems, Node :: binary(), [epmesh_problems:problem()]}
     | epmesh_cable_codec:request().
 
@@ -70,6 +72,10 @@
 %% `ask` connects nothing: it only asks whether a rule resets connections between the two nodes.
 -type mode() :: open | resume | ask.
 -type outcome() :: plain | stream | ended | later.
+
+%% How a node stands in its cluster. A split has the number of missing nodes, and the first of them.
+-type cluster_state() ::
+    none | whole | alone | drained | {split, pos_integer(), [binary()], Cause :: binary()}.
 
 %% A position in a peer's sequence of name changes: the peer's incarnation, and a sequence number.
 -type version() :: {Run :: integer(), Number :: integer()}.
@@ -106,6 +112,7 @@
     may_ask := boolean(),
     %% Present only in a mapping whose host differs from the host in the node's name.
     explicit_host => true,
+    drained => true,
     %% The host's addresses in other networks, if the node's name may choose among them.
     other_addresses => [inet:ip_address(), ...],
     %% The addresses of the node and its host, if the name may mean another node; see epmesh_doubt.
@@ -296,6 +303,8 @@ body({stopping, false}) ->
     {41, <<0>>};
 body({stopping, true}) ->
     {41, <<1>>};
+body({cluster, Node, State}) ->
+    {43, iolist_to_binary([string(Node), cluster_state(State)])};
 body({problems, Node, Problems}) ->
     {42, iolist_to_binary([<<(length(Problems)):32>> | [problem(Node, O) || O <- Problems]])};
 body(Request) ->
@@ -304,6 +313,15 @@ body(Request) ->
 problem(Node, {Cause, Text, Advice}) ->
     Fields = [string(Field) || Field <- [Node, atom_to_binary(Cause, utf8), Text, Advice]],
     [<<(iolist_size(Fields)):32>> | Fields].
+
+cluster_state(none) -> <<0>>;
+cluster_state(whole) -> cluster_state(1, 0, [], <<>>);
+cluster_state({split, Missing, Lacks, Cause}) -> cluster_state(2, Missing, Lacks, Cause);
+cluster_state(alone) -> cluster_state(3, 0, [], <<>>);
+cluster_state(drained) -> cluster_state(4, 0, [], <<>>).
+
+cluster_state(Kind, Missing, Lacks, Cause) ->
+    [<<1, Kind, Missing:32, (length(Lacks)):32>> | [string(Text) || Text <- Lacks ++ [Cause]]].
 
 mode(open) -> 1;
 mode(resume) -> 2;
@@ -432,7 +450,7 @@ answer(53, Body) when Body =/= <<>> ->
     {cable, Outcome};
 answer(Done, _) when Done =:= 5; Done =:= 6; Done =:= 11; Done =:= 33; Done =:= 53 ->
     ok;
-answer(Done, _) when Done =:= 14; Done =:= 15; Done =:= 25; Done =:= 41; Done =:= 42 ->
+answer(Done, _) when Done =:= 14; Done =:= 15; Done =:= 25; Done >= 41, Done =< 43 ->
     ok;
 answer(_, _) ->
     unknown.

@@ -10,6 +10,7 @@
 
 %% EPMD's NodeType of Erlang nodes, including hidden ones.
 -define(NORMAL, 77).
+-define(DRAINED, 4).
 
 -type node_record() :: epmesh_codec:node_record().
 
@@ -46,7 +47,7 @@ has_other_addresses(Record) ->
 -spec is_in_doubt(epmesh_codec:raw()) -> boolean().
 is_in_doubt(Record) ->
     {_Others, Rest} = list(address_lists(Record), fun epmesh_fields:string_field/1),
-    host_addresses(Rest) =/= [].
+    element(1, host_addresses(Rest)) =/= [].
 
 %% Each lookup reads these lists, and decoding the whole record would take as long as the rest of a
 %% lookup. So this only skips the earlier fields of node_fields/1.
@@ -56,8 +57,8 @@ address_lists(<<N:16, _Node:N/binary, _HostIs, A:16, _Address:A/binary, _:40, Re
     Lists.
 
 %% COMPAT(0.10.0): it does not send this list.
-host_addresses(<<>>) -> [];
-host_addresses(Bytes) -> element(1, list(Bytes, fun epmesh_fields:string_field/1)).
+host_addresses(<<>>) -> {[], <<>>};
+host_addresses(Bytes) -> list(Bytes, fun epmesh_fields:string_field/1).
 
 skip_peer(<<0, Rest/bits>>) -> Rest;
 skip_peer(<<1, Size:16, _:Size/binary, Rest/bits>>) -> Rest.
@@ -100,7 +101,12 @@ node_fields(Record) ->
         may_ask => MayAsk
     },
     WithOthers = with_addresses(other_addresses, Others, explicit_host(IsExplicit, Info)),
-    {with_addresses(host_addresses, host_addresses(R18), WithOthers), Local}.
+    {OfHost, R19} = host_addresses(R18),
+    {drained(R19, with_addresses(host_addresses, OfHost, WithOthers)), Local}.
+
+%% Of a node's cluster state, the client needs only this kind.
+drained(<<1, ?DRAINED, _/bits>>, Info) -> Info#{drained => true};
+drained(_State, Info) -> Info.
 
 explicit_host(true, Info) -> Info#{explicit_host => true};
 explicit_host(false, Info) -> Info.

@@ -93,11 +93,11 @@ function updateNode(old, node) {
 }
 
 export const SHAPES = {
-  up: '●', mapped: '◇', orphaned: '◐', left: '○', quarantined: '⊘', conflict: '◆',
+  up: '●', mapped: '◇', orphaned: '◐', left: '○', quarantined: '⊘', conflict: '◆', split: '▲', drained: '▽',
   open: '●', waiting: '◌', broken: '⊘', unknown: '?', slowed: '◒', cut: '✂',
 };
 
-export const isAlarming = (word) => !['up', 'mapped', 'open', 'waiting', 'slowed'].includes(word);
+export const isAlarming = (word) => !['up', 'drained', 'mapped', 'open', 'waiting', 'slowed'].includes(word);
 
 /** Shows a state as a shape and a phrase. */
 export function state(word, phraseOf) {

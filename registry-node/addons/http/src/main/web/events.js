@@ -11,6 +11,7 @@ import {effectWords, predicateOf, subjectOf} from '/words.js';
 const GROUPS = {
   nodes: ['registered', 'adopted', 'named', 'lost', 'orphaned', 'returned', 'withdrawn'],
   mappings: ['mapped', 'unmapped'],
+  splits: ['split', 'split-over'],
   conflicts: ['conflict', 'settled'],
   peers: ['started', 'peer-up', 'peer-merged', 'peer-orphaned', 'peer-left', 'peer-quarantined',
     'peer-released'],
@@ -18,7 +19,7 @@ const GROUPS = {
 };
 
 const ALARMING = new Set(['lost', 'orphaned', 'withdrawn', 'conflict', 'peer-orphaned',
-  'peer-quarantined', 'cut']);
+  'peer-quarantined', 'cut', 'split']);
 
 const isFault = (event, short) => ALARMING.has(event.kind) && !short?.has(event);
 
@@ -26,7 +27,7 @@ const GLYPHS = {
   registered: '●', named: '●', adopted: '●', returned: '●', mapped: '◇', unmapped: '◇', lost: '○',
   orphaned: '◐', withdrawn: '○', conflict: '◆', settled: '●', cut: '✂', slowed: '◒', fixed: '●',
   'cut-over': '●', started: '●', 'peer-up': '●', 'peer-merged': '●', 'peer-released': '●',
-  'peer-orphaned': '◐', 'peer-left': '○', 'peer-quarantined': '⊘',
+  'peer-orphaned': '◐', 'peer-left': '○', 'peer-quarantined': '⊘', split: '▲', 'split-over': '●',
 };
 
 const MAX_LINES = 300;
@@ -201,6 +202,7 @@ function sentence(event) {
         loopbackPeer(event) && `listed only on ${hostOf(loopbackPeer(event))}`,
         event.kind === 'orphaned' && 'the peer is not answering',
         event.why === 'unreachable' && 'it has ended or is cut off, and its peer is not answering',
+        event.lacks && `not connected to ${event.lacks}`, event.cause, event.now && `now ${event.now}`,
         event.address && address(event.address, event.port), event.by && `done on ${event.by}`,
         event.entries && `now ${plural(Number(event.entries), 'entry', 'entries')}`)];
   }

@@ -16,8 +16,8 @@ const MAX_HEALTHY_CARDS = 8;
 const SYNC_MILLIS = 5000;
 
 /** The worst first. */
-const TROUBLES = ['orphaned', 'quarantined', 'silent', 'conflict', 'cut', 'cables unknown', 'cables broken',
-  'out of sync', 'slowed'];
+const TROUBLES = ['orphaned', 'quarantined', 'silent', 'conflict', 'split', 'cut', 'cables unknown',
+  'cables broken', 'out of sync', 'slowed'];
 const OF_CABLES = {cut: 'cut', unknown: 'cables unknown', broken: 'cables broken', slowed: 'slowed'};
 
 /**

@@ -4,7 +4,7 @@
 import {groupBox, hostBox} from '/box.js';
 import {cablesPanel} from '/cables.js';
 import {cablesNow} from '/conditions.js';
-import {h, s, show} from '/dom.js';
+import {SHAPES, h, s, show} from '/dom.js';
 import {SMALL_MESH, cardsOf} from '/groups.js';
 import {cableLinks, gossipLinks, hostsNow, locator} from '/hosts.js';
 import {joining} from '/joining.js';
@@ -149,16 +149,19 @@ function tags(links, shapes, title) {
   });
 }
 
+const NODE_MARKS = {
+  orphaned: 'node whose peer is not answering', conflict: 'name with conflicting entries',
+  split: 'node that lacks connections of its cluster', drained: 'node that has stepped out of its cluster',
+};
+
 function legend(hosts, links, isCrowded) {
   const has = (kind) => links.some((link) => link.kind.startsWith(kind));
   const item = (mark, words) => h('li', {}, mark, ' ', words);
   return h('ul', {class: 'legend'},
     hosts.some((host) => host.nodes.length > host.mappings) && item('●', 'registered node'),
     hosts.some((host) => host.mappings) && item('◇', 'mapping: an address added by hand'),
-    hosts.some((host) => host.nodes.some((node) => node.state === 'orphaned'))
-      && item('◐', 'node whose peer is not answering'),
-    hosts.some((host) => host.nodes.some((node) => node.state === 'conflict'))
-      && item('◆', 'name with conflicting entries'),
+    Object.entries(NODE_MARKS).map(([state, words]) =>
+      hosts.some((host) => host.nodes.some((node) => node.state === state)) && item(SHAPES[state], words)),
     has('gossip agree') && item(h('i', {class: 'of-gossip'}), 'the two peers have the same data'),
     has('cable') && item(h('i', {}), 'cables: connections between nodes through a relay'),
     isCrowded && h('li', {}, 'hosts whose peer agrees with this one have no line'));

@@ -324,8 +324,11 @@ export const loopbackPeer = (event) => hasLoopbackHost(event.node)
   && mesh.peers.find((peer) => peer.id === event.peer && !peer.self);
 
 /** The state of a name. The peer calls a mapping up, but does not know whether its node runs. */
-export const stateOf = (node) =>
-  (node.conflicting ? 'conflict' : node.source === 'mapping' ? 'mapped' : node.state);
+export function stateOf(node) {
+  if (node.conflicting) return 'conflict';
+  if (['split', 'drained'].includes(node.cluster?.state)) return node.cluster.state;
+  return node.source === 'mapping' ? 'mapped' : node.state;
+}
 
 /** How long peers have disagreed so far, in ms; null while they agree. */
 export const differing = () => (mesh.status?.spells.differingMs === undefined ? null

@@ -76,6 +76,7 @@ function showFacts(element, name) {
     ['State', [state(stateOf(node), nodeState),
       isMapping && h('span', {class: 'soft'}, ' – the mesh does not know whether this node runs. To check, run epmesh doctor with its name.'),
       node.state === 'orphaned' && h('span', {class: 'soft'}, ' – the peer on its host is not answering. The node stays listed while it answers itself.')]],
+    node.cluster && ['Cluster', clusterFact(node.cluster)],
     ['Address', h('code', {}, address(node.address, node.port))],
     ['Source', nodeSource(node.source)],
     dns && ['Name in DNS', h('code', {}, dns)],
@@ -91,6 +92,20 @@ function showFacts(element, name) {
   ].filter(Boolean);
   show(element, h('h1', {class: 'name'}, name),
     h('dl', {class: 'facts'}, facts.map(([title, value]) => [h('dt', {}, title), h('dd', {}, value)])));
+}
+
+const CLUSTER_STATES = {
+  whole: 'connected to all nodes of its cluster',
+  alone: 'no other node matches its patterns',
+  drained: 'has stepped out, so no node connects to it by itself',
+  unknown: 'not known while its peer is not answering',
+};
+
+function clusterFact({state: word, missing, lacks, cause}) {
+  if (word !== 'split') return CLUSTER_STATES[word];
+  return ['not connected to ', lacks.map((it, i) => [i > 0 && ', ', nodeLink(it)]),
+    missing > lacks.length && ` and ${count(missing - lacks.length)} more`,
+    cause && h('span', {class: 'soft'}, ` (${cause.replaceAll('_', ' ')})`)];
 }
 
 function namesakes({node, name}) {

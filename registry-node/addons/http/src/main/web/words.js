@@ -10,6 +10,8 @@ const EVENTS = {
   orphaned: ['a node', 'is on a host whose peer stopped answering'],
   returned: ['a node', 'is on a host whose peer answers again'],
   withdrawn: ['a node', 'stopped answering and is no longer listed'],
+  split: ['a node', 'lacks connections of its cluster'],
+  'split-over': ['a node', 'no longer reports a split'],
   conflict: ['a name', 'got more than one entry'],
   settled: ['a name', 'is no longer in conflict'],
   mapped: ['a name', 'was mapped to an address'],
@@ -43,7 +45,7 @@ export const cableState = phrases({waiting: 'connecting', broken: 'closed at one
 /** Why a host of a large mesh stands out. */
 export const hostTrouble = phrases({
   orphaned: 'not answering', quarantined: 'too many names', silent: 'no answer in time',
-  conflict: 'name conflict', cut: 'cables cut', 'cables broken': 'cables half closed',
+  conflict: 'name conflict', split: 'node split', cut: 'cables cut', 'cables broken': 'cables half closed',
   'out of sync': 'its data differs', slowed: 'cables slowed',
 });
 

@@ -13,6 +13,7 @@ import io.epmesh.cli.command.HelpText;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.demo.DemoCommand;
+import io.epmesh.cli.health.ClusterCommand;
 import io.epmesh.cli.health.ConfigCheckCommand;
 import io.epmesh.cli.health.ConfigShowCommand;
 import io.epmesh.cli.health.DoctorCommand;
@@ -315,6 +316,7 @@ public final class Epmesh {
 
         commands = topic("Check the mesh", "");
         commands.put("status", () -> new StatusCommand(peer()));
+        commands.put("cluster", () -> new ClusterCommand(peer()));
         commands.put("peers", () -> new PeersCommand(peer()));
         commands.put("events", () -> new EventsCommand(peer()));
         commands.put("doctor", () -> new DoctorCommand(peer(), Rehearsal::run));

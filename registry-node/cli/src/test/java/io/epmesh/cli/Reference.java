@@ -115,6 +115,7 @@ final class Reference {
             case "names", "lookup" -> "../concepts.md#sources";
             case "shell" -> "../remote-access.md";
             case "status", "peers" -> "../concepts.md#peers-and-their-states";
+            case "cluster" -> "../erlang-client.md#is-the-cluster-whole";
             case "events" -> "metrics.md#events";
             case "doctor" -> "../troubleshooting.md";
             case "run" -> "../test-suites.md";

@@ -6,6 +6,7 @@ import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.disk.UnwrittenFile;
+import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.session.Welcome;
 import io.epmesh.base.system.OwnAddresses;
@@ -25,8 +26,8 @@ import io.epmesh.core.session.MeshSessions;
 import io.epmesh.core.session.SessionAccess;
 import io.epmesh.core.session.SessionHooks;
 import io.epmesh.epmd.EpmdServer;
-import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.names.OwnNodes;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -102,7 +103,7 @@ public final class Core implements ReplicatedMesh.ThisPeer {
         this.hooks = hooks;
         this.lifetime = lifetime;
         Replication replication = registry.replication();
-        setAside = SetAsideData.in(configuration.dataDir());
+        setAside = SetAsideData.in(configuration.dataDir(), MeshJson::mappings);
         propagation = registry.hostNamePropagation(hooks);
         defaultNames =
                 configuration.isDefault(ConfigurationKey.HOST_NAME)
@@ -160,8 +161,8 @@ public final class Core implements ReplicatedMesh.ThisPeer {
     }
 
     @Override
-    public boolean publishAt(NodeName node, InetSocketAddress endpoint) {
-        return registry.nodes().publishAt(node, endpoint);
+    public OwnNodes localNodes() {
+        return registry.nodes();
     }
 
     private Welcome welcome() {

@@ -5,6 +5,7 @@ import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.core.adoption.RestartRecovery;
 import io.epmesh.core.epmd.NodeEffects;
+import io.epmesh.core.local.DrainedFile;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.local.NameWaits;
 import io.epmesh.core.mesh.DataDirectory;
@@ -52,6 +53,9 @@ public record RegistryParts(
             throws DataDirectory.InUseException, IOException {
         TaskThread scheduler = new TaskThread("verify", onBug);
         LocalNodes nodes = new LocalNodes(PeerNetwork.description(configuration));
+        DrainedFile drained = new DrainedFile(configuration.dataDir().resolve("drained"));
+        nodes.restoreDrained(
+                drained.read(), names -> schedule(scheduler, () -> drained.write(names), 0));
         PeerNetwork network = new PeerNetwork(configuration, nodes);
         DistributionHandshake handshake =
                 new DistributionHandshake(

@@ -81,6 +81,9 @@ final class HostCheck {
             var hosts = new UnreachableHosts(port, inspector, results);
             results.attempt("unreachable hosts", () -> hosts.check(peers, closed));
             results.attempt("peer", () -> PeerFindings.report(inspector.readiness(port), results));
+            results.attempt(
+                    "cluster",
+                    () -> PeerFindings.splits(inspector.nodes(port, Scope.LOCAL), results));
             results.attempt("networks", this::namespaces);
         }
         return results.all();
@@ -107,7 +110,7 @@ final class HostCheck {
         }
         return (obstacles.isEmpty() ? "" : "read below what was not checked, and only then ")
                 + "restart the peer, unless flags or the environment set its value: 'systemctl"
-                + " restart epmesh', or without systemd 'epmesh leave' and a new start";
+                + " restart epmesh', or without systemd SIGTERM and a new start";
     }
 
     private void report(Obstacle obstacle) {

@@ -6,10 +6,36 @@ import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Words;
 import io.epmesh.doctor.report.CheckResults;
 import io.epmesh.gossip.Limits;
+import io.epmesh.names.ClusterState;
+import io.epmesh.names.NodeEntry;
+import java.util.List;
 
 /// Shows the problems that only the running peer knows, or that its nodes have reported to it.
 final class PeerFindings {
     private PeerFindings() {}
+
+    static void splits(List<NodeEntry> here, CheckResults results) {
+        results.reportFirst(
+                here.stream()
+                        .filter(it -> it.cluster().filter(ClusterState::isSplit).isPresent())
+                        .toList(),
+                node -> {
+                    ClusterState split = node.cluster().orElseThrow();
+                    results.wrong(
+                            "cluster",
+                            "%s is not connected to %s%s"
+                                    .formatted(
+                                            node.node(),
+                                            split.lacksText(),
+                                            split.cause().isEmpty()
+                                                    ? ""
+                                                    : " (" + split.cause() + ")"),
+                            "run 'epmesh doctor NODE' here for a node that it lacks");
+                },
+                "cluster",
+                "split nodes",
+                "'epmesh cluster' lists them");
+    }
 
     static void report(Readiness peer, CheckResults results) {
         if (peer.hostsOmitted() > 0) {

@@ -160,7 +160,8 @@ class NodeCheckTest {
                         Optional.of("127.0.0.1"),
                         false,
                         List.of(),
-                        List.of()));
+                        List.of(),
+                        Optional.empty()));
         inspector.hosts.put("h2", epmd.getAddress());
         inspector.ports.put(epmd, found(9100));
         inspector.handshakes.put(

@@ -32,6 +32,7 @@ import java.util.OptionalLong;
 /// @param hostAddresses usually empty. If the mesh cannot tell that the name means this entry, the
 ///   address literals of the node and its host. A caller then resolves the host part, and takes the
 ///   entry only if the result is one of them, or leads to no such node
+/// @param cluster what the node has last reported; see [#clusterNow]
 public record NodeEntry(
         FullName node,
         HostIs hostIs,
@@ -49,7 +50,8 @@ public record NodeEntry(
         Optional<String> localAddress,
         boolean hasExplicitHost,
         List<String> otherAddresses,
-        List<String> hostAddresses) {
+        List<String> hostAddresses,
+        Optional<ClusterState> cluster) {
 
     public NodeEntry {
         otherAddresses = List.copyOf(otherAddresses);
@@ -93,7 +95,8 @@ public record NodeEntry(
                 Optional.empty(),
                 false,
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     /// {@return a copy of this entry with the given rank}
@@ -192,11 +195,30 @@ public record NodeEntry(
                 localAddress,
                 hasExplicitHost,
                 otherAddresses,
-                hostAddresses);
+                hostAddresses,
+                cluster);
     }
 
     /// {@return a copy of this entry with the given [#hostAddresses]}
     public NodeEntry inDoubt(List<String> addresses) {
+        return copy(addresses, cluster);
+    }
+
+    public NodeEntry with(Optional<ClusterState> other) {
+        return other.equals(cluster) ? this : copy(hostAddresses, other);
+    }
+
+    /// {@return the state to show, which is unknown while the node's peer is down}
+    public Optional<ClusterState> clusterNow() {
+        return cluster.map(it -> state == State.UP ? it : ClusterState.UNKNOWN);
+    }
+
+    /// {@return whether the node has stepped out of its cluster, also if its peer is down}
+    public boolean isDrained() {
+        return cluster.filter(ClusterState::isDrained).isPresent();
+    }
+
+    private NodeEntry copy(List<String> hostAddresses, Optional<ClusterState> cluster) {
         return new NodeEntry(
                 node,
                 hostIs,
@@ -214,7 +236,8 @@ public record NodeEntry(
                 localAddress,
                 hasExplicitHost,
                 otherAddresses,
-                addresses);
+                hostAddresses,
+                cluster);
     }
 
     /// {@return whether another entry of the same full name exists, or the name is another host's}

@@ -26,6 +26,7 @@ import java.util.Set;
 /// | since, ms since 1970, 64 | flags 8: the bits of Flag |
 /// | host: length 16, UTF-8 | address: the same, empty for the peer's own |
 /// | Extra: length 16, bytes | local address: as the host; may be empty |
+/// | cluster: 1 and a ClusterState; absent or 0 without one |
 /// ```
 ///
 /// @param name the short name, or the full name if the short name is a duplicate
@@ -33,6 +34,7 @@ import java.util.Set;
 /// @param creation 0..2^32-1: the number that the node reported, otherwise the one its peer
 ///   assigned
 /// @param since when the node registered, by the peer's clock
+/// @param cluster empty unless the node has reported its state
 public record PublishedNode(
         String name,
         String host,
@@ -40,7 +42,8 @@ public record PublishedNode(
         EpmdFields epmd,
         long creation,
         Instant since,
-        Set<Flag> flags) {
+        Set<Flag> flags,
+        Optional<ClusterState> cluster) {
     public static final int KIND = 1;
 
     /// The addresses at which the node is reached instead of its peer's.
@@ -79,6 +82,22 @@ public record PublishedNode(
         flags = Set.copyOf(flags);
     }
 
+    /// Creates the registration of a node that reports no state.
+    public PublishedNode(
+            String name,
+            String host,
+            NodeAddresses addresses,
+            EpmdFields epmd,
+            long creation,
+            Instant since,
+            Set<Flag> flags) {
+        this(name, host, addresses, epmd, creation, since, flags, Optional.empty());
+    }
+
+    public PublishedNode with(Optional<ClusterState> other) {
+        return new PublishedNode(name, host, addresses, epmd, creation, since, flags, other);
+    }
+
     /// {@return the key of a registration}
     ///
     /// @param name the short name, or the full name if the short name is a duplicate
@@ -113,7 +132,8 @@ public record PublishedNode(
                 new EpmdFields(endpoint.getPort(), epmd.nodeType(), epmd.protocol(), epmd.extra()),
                 creation,
                 since,
-                flags);
+                flags,
+                cluster);
     }
 
     public boolean has(Flag flag) {
@@ -190,7 +210,8 @@ public record PublishedNode(
                             addresses.local(),
                             false,
                             hasOwnAddress() ? List.of() : description.alternativeAddresses(),
-                            List.of()));
+                            List.of(),
+                            cluster));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -214,6 +235,9 @@ public record PublishedNode(
                 .string(address().orElse(""))
                 .bytes(epmd.extra())
                 .string(addresses.local().orElse(""));
+        if (cluster.isPresent()) {
+            out.optional(cluster, ClusterState::write);
+        }
         return out.toBytes();
     }
 
@@ -241,7 +265,9 @@ public record PublishedNode(
         EpmdFields epmd = new EpmdFields(port, nodeType, versions, in.bytes("Extra"));
         Optional<String> local = unlessEmpty(in.string("localAddress"));
         NodeAddresses addresses = new NodeAddresses(address, local);
-        return new PublishedNode(name, host, addresses, epmd, creation, since, flags);
+        Optional<ClusterState> cluster =
+                in.hasMore() ? in.optional("cluster", ClusterState::read) : Optional.empty();
+        return new PublishedNode(name, host, addresses, epmd, creation, since, flags, cluster);
     }
 
     private static Optional<String> unlessEmpty(String text) {

@@ -42,7 +42,7 @@ class ValueLayoutTest extends LayoutTableTest {
     private static final NodeMapping MAPPING =
             new NodeMapping(
                     FullName.parse("d@elsewhere"),
-                    new MappingValue(Optional.of("db"), 8001, false),
+                    new MappingValue(Optional.of("db"), 8001, false, true),
                     "10.0.0.9",
                     "h1",
                     Optional.empty());
@@ -153,7 +153,7 @@ class ValueLayoutTest extends LayoutTableTest {
         NodeMapping mapping =
                 new NodeMapping(
                         MAPPING.node(),
-                        new MappingValue(Optional.of("db"), 8001, true),
+                        new MappingValue(Optional.of("db"), 8001, true, true),
                         "10.0.0.9",
                         "h1",
                         Optional.of(followed));
@@ -165,6 +165,33 @@ class ValueLayoutTest extends LayoutTableTest {
                                         .replace(" ", "")
                                 + "00");
         assertThat(NodeMapping.decode(mapping.key(), mapping.encode())).hasValue(mapping);
+    }
+
+    @Test
+    void mapping_ofNoMember_setsAFlag() {
+        NodeMapping plain =
+                new NodeMapping(
+                        MAPPING.node(),
+                        new MappingValue(Optional.of("db"), 8001, false),
+                        "10.0.0.9",
+                        "h1",
+                        Optional.empty());
+
+        assertThat(plain.encode()).hasToString(MAPPING.encode() + "04");
+        assertThat(NodeMapping.decode(plain.key(), plain.encode())).hasValue(plain);
+    }
+
+    @Test
+    void clusterState_isAppended() {
+        ClusterState split =
+                new ClusterState(ClusterState.Kind.SPLIT, 9, List.of(FullName.parse("a@b")), "c");
+        PublishedNode node = NODE.with(Optional.of(split));
+
+        assertThat(node.encode())
+                .hasToString(
+                        NODE.encode()
+                                + "01 02 00000009 00000001 0003 614062 0001 63".replace(" ", ""));
+        assertThat(PublishedNode.decode(NODE.key(), node.encode())).hasValue(node);
     }
 
     @Test

@@ -29,7 +29,7 @@ public final class DataModes implements AutoCloseable {
 
     private static final String FILES =
             "{inetrc,inetrc.forward,hosts,hosts.client,hosts.forward,hosts.system,identity,"
-                    + "*.journal,lock,mesh,members,peers,brought,left,"
+                    + "*.journal,lock,mesh,members,peers,brought,left,drained,"
                     + "addresses,epmd-port,epmd-address,port-base,*.kept,epmd.log}";
     private static final String TLS_FILES = "{*.pem,*.args,ssl_dist.conf}";
 

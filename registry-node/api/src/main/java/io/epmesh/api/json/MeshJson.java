@@ -3,6 +3,7 @@ package io.epmesh.api.json;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.report.Staleness;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.ClusterState;
 import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
@@ -129,6 +130,18 @@ public final class MeshJson {
         json.writeNumberProperty("protocol", node.protocol().protocol());
         json.writeBooleanProperty("winner", node.winner());
         json.writeBooleanProperty("conflicting", node.conflicting());
+        node.clusterNow().ifPresent(it -> cluster(json, it));
+        json.writeEndObject();
+    }
+
+    private static void cluster(JsonGenerator json, ClusterState state) {
+        json.writeObjectPropertyStart("cluster");
+        json.writeStringProperty("state", state.kind().toString());
+        if (state.isSplit()) {
+            json.writeNumberProperty("missing", state.missing());
+            array(json, "lacks", state.lacks(), (j, name) -> j.writeString(name.toString()));
+            optional(json, "cause", Optional.of(state.cause()).filter(it -> !it.isEmpty()));
+        }
         json.writeEndObject();
     }
 

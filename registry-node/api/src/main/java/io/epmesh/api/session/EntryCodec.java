@@ -11,6 +11,7 @@ import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.names.ClusterState;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
@@ -113,6 +114,9 @@ final class EntryCodec {
                     .bool(node.hasExplicitHost())
                     .list(node.otherAddresses(), FieldWriter::string)
                     .list(node.hostAddresses(), FieldWriter::string);
+            if (node.cluster().isPresent()) {
+                fields.optional(node.cluster(), ClusterState::write);
+            }
         });
     }
 
@@ -142,7 +146,8 @@ final class EntryCodec {
                 f.bool("explicitHost"),
                 f.list("otherAddresses", g -> g.string("address")),
                 // COMPAT(0.10.0): it does not send this.
-                f.hasMore() ? f.list("hostAddresses", g -> g.string("address")) : List.of());
+                f.hasMore() ? f.list("hostAddresses", g -> g.string("address")) : List.of(),
+                f.hasMore() ? f.optional("cluster", ClusterState::read) : Optional.empty());
     }
 
     static void peer(FieldWriter out, PeerEntry peer) {

@@ -37,6 +37,10 @@ public final class NameCalls {
     public static final Call<String, Part<NodeEntry>> ENTRIES =
             Call.of(23, Rights.READER, Codec.text("node"), NODE.parts("nodes"));
 
+    /// Lists the nodes that report a [io.epmesh.names.ClusterState], and match a glob.
+    public static final Call<String, Part<NodeEntry>> CLUSTER =
+            Call.of(26, Rights.READER, Codec.text("glob"), NODE.parts("nodes")).afterBarrier();
+
     /// Asks whether a running peer has reserved a full name. A peer does so for an unlisted node
     /// that may still run, but has not answered its probes.
     public static final Call<String, Boolean> RESERVATION =

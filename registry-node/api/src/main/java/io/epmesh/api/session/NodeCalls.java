@@ -3,6 +3,7 @@ package io.epmesh.api.session;
 import io.epmesh.api.report.ConfigurationProblem;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.names.ClusterState;
 import io.epmesh.names.NodeEntry;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,23 @@ public final class NodeCalls {
     /// session's previous report.
     public static final Call<List<ConfigurationProblem>, Nothing> PROBLEMS =
             Call.of(42, Rights.READER, PROBLEM_LIST, Codec.EMPTY);
+
+    /// Reports how the node stands in its cluster. Sent before [#REGISTER], it also applies to that
+    /// registration from its first moment.
+    public static final Call<Report, Nothing> CLUSTER =
+            Call.of(43, Rights.READER, Report.CODEC, Codec.EMPTY);
+
+    /// @param node the full name; needed only if the session holds no registration
+    /// @param state empty to withdraw the last report
+    public record Report(String node, Optional<ClusterState> state) {
+        static final Codec<Report> CODEC =
+                new Codec<>(
+                        (out, it) -> out.string(it.node).optional(it.state, ClusterState::write),
+                        in ->
+                                new Report(
+                                        in.string("node"),
+                                        in.optional("state", ClusterState::read)));
+    }
 
     /// The node to register.
     ///

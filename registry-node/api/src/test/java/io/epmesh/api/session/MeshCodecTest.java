@@ -11,6 +11,7 @@ import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.MappingSpace;
+import io.epmesh.names.ClusterState;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
@@ -37,6 +38,10 @@ class MeshCodecTest extends CallTableTest {
     private static final NameVersion VERSION =
             new NameVersion(0x8899aabbccddeeffL, 0x0102030405060708L);
 
+    private static final ClusterState SPLIT =
+            new ClusterState(
+                    ClusterState.Kind.SPLIT, 9, List.of(FullName.parse("b@h2")), "refused");
+
     private static final Map<String, Request> REQUESTS =
             new TreeMap<>(
                     Map.ofEntries(
@@ -54,6 +59,12 @@ class MeshCodecTest extends CallTableTest {
                             Map.entry("lookup", Request.of(NameCalls.LOOKUP, "a@h1")),
                             Map.entry("resolved-host", Request.of(NameCalls.RESOLVED_HOST, "h2")),
                             Map.entry("reservation", Request.of(NameCalls.RESERVATION, "a@h1")),
+                            Map.entry("cluster", Request.of(NameCalls.CLUSTER, "*")),
+                            Map.entry(
+                                    "report",
+                                    Request.of(
+                                            NodeCalls.CLUSTER,
+                                            new NodeCalls.Report("a@h1", Optional.of(SPLIT)))),
                             Map.entry("peers", Request.of(PeerCalls.LIST)),
                             Map.entry("mappings", Request.of(MappingCalls.LIST)),
                             Map.entry(
@@ -180,6 +191,13 @@ class MeshCodecTest extends CallTableTest {
                                     Answered.of(
                                             TokenCalls.CHALLENGE,
                                             new TokenCalls.Challenge("/t", "n", "ab"))),
+                            Map.entry(
+                                    "lookup-drained",
+                                    Answered.of(
+                                            NameCalls.LOOKUP,
+                                            Optional.of(
+                                                    Samples.LIVE.with(
+                                                            Optional.of(ClusterState.DRAINED))))),
                             Map.entry("reservation", Answered.of(NameCalls.RESERVATION, true)),
                             Map.entry(
                                     "peers",

@@ -9,6 +9,7 @@ import io.epmesh.api.report.Status;
 import io.epmesh.api.report.Status.PeerRef;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.api.session.NameCalls;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
@@ -72,8 +73,10 @@ public record StatusCommand(PeerOptions peer) implements Command {
     private void print(StatusSummary summary, String meshName, boolean knowsSettings) {
         Terminal terminal = peer.terminal();
         summary.hosts(meshName).forEach(terminal::printLine);
+        String cluster = "";
         try (MeshClient client = peer.connect()) {
             StatusSummary.contents(client).forEach(terminal::printLine);
+            cluster = cluster(client);
         } catch (ConfigurationException | MeshClientException e) {
             terminal.printLine(
                     StatusSummary.problem(
@@ -88,7 +91,16 @@ public record StatusCommand(PeerOptions peer) implements Command {
             clearText().map(StatusSummary::problem).forEach(terminal::printLine);
         }
         terminal.printLine("");
-        terminal.printLine(summary.convergenceLine());
+        terminal.printLine(
+                summary.convergenceLine() + (cluster.isEmpty() ? "" : "; nodes: " + cluster));
+    }
+
+    private static String cluster(MeshClient client) throws MeshClientException {
+        try {
+            return ClusterCommand.summary(client.list(NameCalls.CLUSTER, "*"));
+        } catch (MeshClientException.Refused _) {
+            return ""; // COMPAT(0.10.0): its peers do not know the request
+        }
     }
 
     private Stream<String> clearText() {

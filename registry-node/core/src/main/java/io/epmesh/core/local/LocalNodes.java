@@ -11,10 +11,12 @@ import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.OwnerEntries;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.names.ClusterState;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameReservation;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.Protocol;
+import io.epmesh.names.OwnNodes;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PublishedNode;
 import io.epmesh.names.PublishedNode.EpmdFields;
@@ -30,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -37,8 +40,9 @@ import org.pcollections.PMap;
 /// The snapshot of this host's listed nodes that gossip and lookups read. It decides nothing: the
 /// thread `epmd` copies each record here from the table of nodes. Any thread may read, and change
 /// the peer's description.
-public final class LocalNodes {
+public final class LocalNodes implements OwnNodes {
     private final AtomicReference<State> state;
+    private final ClusterReports reports = new ClusterReports();
     private volatile Runnable onChange = () -> {};
 
     /// A listed node.
@@ -193,7 +197,12 @@ public final class LocalNodes {
         Optional<InetSocketAddress> mapped =
                 before.filter(it -> it.registration().equals(node.registration()))
                         .flatMap(Node::mapped);
-        Node after = new Node(node.registration(), published(node, host), asked, mapped);
+        if (before.filter(it -> it.id() == id).isEmpty()) {
+            reports.registered(
+                    node, before.filter(it -> it.own().port() == node.port()).isPresent());
+        }
+        PublishedNode own = published(node, host).with(reports.of(node.name().value()));
+        Node after = new Node(node.registration(), own, asked, mapped);
         state.updateAndGet(s -> s.plus(after));
         if (!before.map(Node::published).equals(Optional.of(after.published()))) {
             onChange.run();
@@ -209,9 +218,10 @@ public final class LocalNodes {
     ///
     /// @return false if the node or the endpoint is on this host, where the registration says best
     ///   how to reach the node
-    public boolean publishAt(NodeName name, InetSocketAddress mapped) {
+    @Override
+    public boolean publishAt(String name, InetSocketAddress mapped) {
         Optional<Node> moved =
-                node(name.value())
+                node(name)
                         .filter(it -> !isHere(it.registration().source()))
                         .filter(_ -> !isHere(mapped.getAddress()))
                         .map(it ->
@@ -224,7 +234,7 @@ public final class LocalNodes {
             state.updateAndGet(s -> s.plus(it));
             onChange.run();
         });
-        return moved.isPresent() && moved.equals(node(name.value()));
+        return moved.isPresent() && moved.equals(node(name));
     }
 
     private boolean isHere(InetAddress address) {
@@ -232,7 +242,37 @@ public final class LocalNodes {
                 || PeerAddresses.of(state.get().description()).contains(address);
     }
 
+    /// Sets the nodes that were drained before this peer started. Call this before any [#put].
+    ///
+    /// @param save is given all drained nodes after each change, and must not block
+    public void restoreDrained(List<String> names, Consumer<List<String>> save) {
+        reports.restore(names, save);
+    }
+
+    @Override
+    public void expect(String name, Optional<ClusterState> cluster) {
+        reports.expect(name, cluster);
+    }
+
+    @Override
+    public void report(String name, Optional<ClusterState> cluster) {
+        node(name)
+                .filter(it -> !it.own().cluster().equals(cluster))
+                .ifPresent(it -> {
+                    reports.set(name, cluster);
+                    Node next =
+                            new Node(
+                                    it.registration(),
+                                    it.own().with(cluster),
+                                    it.asked(),
+                                    it.mapped());
+                    state.updateAndGet(s -> s.plus(next));
+                    onChange.run();
+                });
+    }
+
     public void remove(NodeName name) {
+        reports.set(name.value(), Optional.empty());
         unlist(name, Optional.empty());
     }
 
@@ -268,6 +308,7 @@ public final class LocalNodes {
 
     /// Finds a node of this host by its short name. A second node with the same short name is
     /// stored, and found, under its full name.
+    @Override
     public Optional<PublishedNode> find(String name) {
         return node(name).map(Node::published);
     }
@@ -280,7 +321,7 @@ public final class LocalNodes {
                         node.published().entry(self, NodeEntry.State.UP, now.description()));
     }
 
-    /// The nodes of this host.
+    @Override
     public Collection<PublishedNode> all() {
         return state.get().nodes().values().stream().map(Node::published).toList();
     }

@@ -4,8 +4,6 @@ import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Staleness;
 import io.epmesh.api.report.Status;
 import io.epmesh.base.network.RoundTrip;
-import io.epmesh.core.local.LocalNodes;
-import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
@@ -13,13 +11,13 @@ import io.epmesh.names.MappingEdits;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.OwnNodes;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.ResolvedHost;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.EventHistory;
 import io.epmesh.names.table.NameCounts;
 import io.epmesh.names.watch.NameHistory;
-import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.Optional;
@@ -72,9 +70,7 @@ public interface Mesh {
     /// Checks whether the mapping of a client's node leads to that client; see [MappingCheck].
     CompletionStage<MappingCheck.Result> mappingLeadsTo(MappingCheck.Client client);
 
-    /// Lists a registered node at another endpoint, as [LocalNodes#publishAt] does. Only the thread
-    /// `epmd` may call this.
-    boolean publishAt(NodeName node, InetSocketAddress endpoint);
+    OwnNodes localNodes();
 
     /// Call this before a lookup. If the lookup would fail while new nodes with the same short name
     /// have unverified host parts, those nodes are probed for their full names now.

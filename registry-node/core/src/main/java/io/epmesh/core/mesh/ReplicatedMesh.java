@@ -11,7 +11,6 @@ import io.epmesh.base.system.SystemResolver;
 import io.epmesh.core.lookup.Lookup;
 import io.epmesh.core.lookup.Resolution;
 import io.epmesh.core.lookup.Resolver;
-import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.MappingGrowth;
@@ -31,6 +30,7 @@ import io.epmesh.names.NameReservation;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
+import io.epmesh.names.OwnNodes;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.PublishedNode;
@@ -41,7 +41,6 @@ import io.epmesh.names.table.MappingChanges;
 import io.epmesh.names.table.NameCounts;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.names.watch.NameHistory;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -99,8 +98,7 @@ public final class ReplicatedMesh implements Mesh {
         /// Whether this peer has started a mesh because the other hosts in `join` had no peer.
         boolean hasStartedFirst();
 
-        /// See [Mesh#publishAt].
-        boolean publishAt(NodeName node, InetSocketAddress endpoint);
+        OwnNodes localNodes();
 
         /// Called when this peer has left the mesh.
         void left();
@@ -172,8 +170,8 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
-    public boolean publishAt(NodeName node, InetSocketAddress endpoint) {
-        return self.publishAt(node, endpoint);
+    public OwnNodes localNodes() {
+        return self.localNodes();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.epmesh.core.mesh;
 
-import io.epmesh.api.json.MeshJson;
 import io.epmesh.base.files.AtomicFile;
 import io.epmesh.base.files.FileErrors;
 import io.epmesh.base.system.ShellLine;
@@ -37,6 +36,11 @@ public record SetAsideData(List<Path> exports) {
 
     /// An export without mappings is smaller than this, and any other is larger.
     private static final int EMPTY_EXPORT_BYTES = 32;
+
+    /// Writes a backup that `epmesh mappings import` reads.
+    public interface Exporter {
+        void write(OutputStream out, List<MappingEntry> mappings) throws IOException;
+    }
 
     /// Records that the operator has made this peer leave the mesh of these keys.
     public static void left(Path directory, List<String> keys) {
@@ -86,14 +90,14 @@ public record SetAsideData(List<Path> exports) {
     }
 
     /// Finds the data that was set aside, and exports its mappings if that has not happened yet.
-    public static SetAsideData in(Path directory) {
+    public static SetAsideData in(Path directory, Exporter exporter) {
         List<Path> exports = new ArrayList<>();
         try (DirectoryStream<Path> all =
                 Files.newDirectoryStream(directory, "{mesh,set-aside}-*")) {
             for (Path aside : all) {
                 Path journal = aside.resolve(MeshFiles.JOURNAL);
                 Path export = aside.resolve(EXPORT).toAbsolutePath();
-                if (Files.exists(journal) && hasMappings(journal, export)) {
+                if (Files.exists(journal) && hasMappings(journal, export, exporter)) {
                     exports.add(export);
                 }
             }
@@ -103,10 +107,10 @@ public record SetAsideData(List<Path> exports) {
         return new SetAsideData(exports.stream().sorted().toList());
     }
 
-    private static boolean hasMappings(Path journal, Path export) {
+    private static boolean hasMappings(Path journal, Path export, Exporter exporter) {
         try {
             if (!Files.exists(export)) {
-                export(journal, export);
+                export(journal, export, exporter);
             }
             return Files.size(export) > EMPTY_EXPORT_BYTES;
         } catch (IOException e) {
@@ -119,7 +123,7 @@ public record SetAsideData(List<Path> exports) {
         }
     }
 
-    private static void export(Path journal, Path export) throws IOException {
+    private static void export(Path journal, Path export, Exporter exporter) throws IOException {
         Journal.Opened opened = Journal.open(journal);
         opened.journal().close();
         PeerHosts hosts = PeerHosts.empty(new PeerId(0, 0));
@@ -129,7 +133,7 @@ public record SetAsideData(List<Path> exports) {
                         .toList();
         try (AtomicFile file = new AtomicFile(export)) {
             try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file.draft()))) {
-                MeshJson.mappings(out, mappings);
+                exporter.write(out, mappings);
             }
             file.commit();
         }

@@ -184,6 +184,7 @@ public final class MeshSessions {
             new MappingHandlers(mesh).addTo(handlers);
             new PeerHandlers(mesh, settings, refused).addTo(handlers);
             new NodeHandlers(mesh, hooks, refused, stopping, problems).addTo(handlers);
+            new ClusterHandlers(mesh).addTo(handlers);
             hooks.addHandlers(handlers);
         }
         return handlers;

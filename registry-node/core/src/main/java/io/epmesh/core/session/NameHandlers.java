@@ -25,6 +25,7 @@ record NameHandlers(Mesh mesh) {
         handlers.now(NameCalls.LOOKUP, (node, session) -> session.lookup(node))
                 .after((node, session) -> session.pendingName(node));
         handlers.add(NameCalls.ENTRIES, this::entries);
+        handlers.add(NameCalls.CLUSTER, this::cluster);
         handlers.now(NameCalls.RESERVATION, (node, _) -> mesh.isReserved(FullName.parse(node)));
         handlers.now(NameCalls.RESOLVED_HOST, (host, _) -> mesh.resolvedHost(host));
         handlers.add(NameCalls.WATCH, this::watch);
@@ -42,6 +43,14 @@ record NameHandlers(Mesh mesh) {
 
     private void entries(String node, SessionReply<Part<NodeEntry>> reply) {
         send(mesh.history().table().entries(FullName.parse(node)).iterator(), _ -> true, reply);
+    }
+
+    private void cluster(String glob, SessionReply<Part<NodeEntry>> reply) {
+        Glob pattern = Glob.parse(glob);
+        send(
+                mesh.history().table().clusterNodes().iterator(),
+                it -> pattern.matches(it.node()),
+                reply);
     }
 
     private static void send(
@@ -75,8 +84,13 @@ record NameHandlers(Mesh mesh) {
         }
     }
 
+    /// Leaves out every cluster state but `drained`. Otherwise each report would be a change of the
+    /// node to the programs that subscribe.
     private static NameUpdate reachable(NameUpdate update, Session session) {
-        List<NodeEntry> nodes = reachable(update.nodes(), session);
+        List<NodeEntry> nodes =
+                reachable(update.nodes(), session).stream()
+                        .map(it -> it.isDrained() ? it : it.with(Optional.empty()))
+                        .toList();
         return new NameUpdate(update.kind(), update.more(), update.version(), nodes, update.gone());
     }
 

@@ -6,8 +6,10 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.core.mesh.ChangeLog;
 import io.epmesh.core.mesh.Mesh;
 import io.epmesh.epmd.requests.Registrar;
+import io.epmesh.names.ClusterState;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PublishedNode;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,6 +38,12 @@ public final class Session {
 
     /// The client's registration, granted or pending.
     Optional<SessionRegistration> registration = Optional.empty();
+
+    /// The state that the client has last reported for its node.
+    Optional<ClusterState> cluster = Optional.empty();
+
+    /// The node for which this session reports, although it does not hold the registration.
+    Optional<PublishedNode> reportsFor = Optional.empty();
 
     /// The name under which the client has last asked to register. The log reads it on any thread.
     volatile Optional<String> registeredAs = Optional.empty();

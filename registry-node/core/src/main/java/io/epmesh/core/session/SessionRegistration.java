@@ -92,7 +92,13 @@ final class SessionRegistration implements RegistrationHolder {
 
     void claim() {
         reply.when(answer, Runnable::run);
+        shared.mesh().localNodes().expect(alive.name().value(), session.cluster);
         session.registrar.claim(alive, this);
+    }
+
+    /// {@return the registered name, while this session holds it}
+    Optional<String> heldName() {
+        return Optional.of(alive.name().value()).filter(_ -> !ended && grantedCreation.isPresent());
     }
 
     /// Present after the registration, if the client answers a stopping peer.
@@ -129,6 +135,7 @@ final class SessionRegistration implements RegistrationHolder {
         long creation = granted.ownCreation().orElse(granted.creation());
         grantedCreation = OptionalLong.of(creation);
         record(Optional.empty());
+        shared.mesh().localNodes().report(alive.name().value(), session.cluster);
         answer.complete(() -> reply.now(new NodeCalls.Registered(creation, secret)));
     }
 
@@ -138,7 +145,7 @@ final class SessionRegistration implements RegistrationHolder {
         if (!ended
                 && request.node().equals(node.node().toString())
                 && grantedCreation.equals(OptionalLong.of(node.creation()))
-                && shared.mesh().publishAt(alive.name(), endpoint)) {
+                && shared.mesh().localNodes().publishAt(alive.name().value(), endpoint)) {
             addStreamPort(endpoint);
         }
     }
@@ -176,6 +183,7 @@ final class SessionRegistration implements RegistrationHolder {
 
     /// Records whether the node was refused, so that `epmesh doctor` can report it.
     private void record(Optional<Failure> refusal) {
+        shared.mesh().localNodes().expect(alive.name().value(), Optional.empty());
         shared.refused().answered(request.node(), session.remote(), refusal);
         shared.refused().dropMapped(request.node(), session.remote(), shared.mesh());
     }
@@ -202,6 +210,7 @@ final class SessionRegistration implements RegistrationHolder {
             return;
         }
         ended = true;
+        shared.mesh().localNodes().expect(alive.name().value(), Optional.empty());
         removeStreamPort.run();
         session.registrar.release(alive.name(), this);
     }

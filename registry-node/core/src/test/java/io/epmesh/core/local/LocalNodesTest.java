@@ -65,7 +65,7 @@ class LocalNodesTest {
         InetSocketAddress mapped = new InetSocketAddress(InetAddress.ofLiteral("198.51.100.33"), 7);
         nodes.put(Nodes.held(member));
 
-        assertThat(nodes.publishAt(member.name(), mapped)).isTrue();
+        assertThat(nodes.publishAt(member.name().value(), mapped)).isTrue();
         assertThat(nodes.put(Nodes.named(member, "h3", Optional.of(5L)))).isTrue();
         assertThat(published("a").flatMap(PublishedNode::address)).hasValue("198.51.100.33");
         assertThat(published("a").map(PublishedNode::port)).hasValue(7);
@@ -83,10 +83,8 @@ class LocalNodesTest {
         nodes.put(Nodes.held(node(2, "container", 9002, elsewhere)));
         var before = nodes.entries();
 
-        assertThat(nodes.publishAt(new NodeName("local"), new InetSocketAddress(elsewhere, 7)))
-                .isFalse();
-        assertThat(nodes.publishAt(new NodeName("container"), new InetSocketAddress(advertised, 7)))
-                .isFalse();
+        assertThat(nodes.publishAt("local", new InetSocketAddress(elsewhere, 7))).isFalse();
+        assertThat(nodes.publishAt("container", new InetSocketAddress(advertised, 7))).isFalse();
         assertThat(nodes.entries()).isEqualTo(before);
     }
 

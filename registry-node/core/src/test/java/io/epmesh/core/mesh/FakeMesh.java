@@ -5,11 +5,11 @@ import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Staleness;
 import io.epmesh.api.report.Status;
 import io.epmesh.base.network.RoundTrip;
+import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.lookup.StreamPort;
 import io.epmesh.core.session.Handlers;
 import io.epmesh.core.session.Session;
 import io.epmesh.core.session.SessionHooks;
-import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.MappingSpace;
@@ -21,6 +21,8 @@ import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.OwnNodes;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.ResolvedHost;
 import io.epmesh.names.Scope;
@@ -44,6 +46,11 @@ import java.util.function.Supplier;
 
 /// A mesh that answers what a test sets, and records what is written.
 public class FakeMesh implements Mesh {
+    public final LocalNodes localNodes =
+            new LocalNodes(
+                    new PeerDescription(
+                            4369, "1", "10.0.0.1:4370", List.of("h1"), List.of("10.0.0.1")));
+
     /// Names of the mesh; those of host h1 are local.
     public volatile List<NodeEntry> names = List.of(Samples.LIVE, Samples.MAPPED);
 
@@ -189,8 +196,8 @@ public class FakeMesh implements Mesh {
     }
 
     @Override
-    public boolean publishAt(NodeName node, InetSocketAddress endpoint) {
-        return false;
+    public OwnNodes localNodes() {
+        return localNodes;
     }
 
     @Override

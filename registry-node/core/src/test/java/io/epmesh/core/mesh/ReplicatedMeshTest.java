@@ -15,7 +15,6 @@ import io.epmesh.core.local.Nodes;
 import io.epmesh.core.lookup.Resolver;
 import io.epmesh.core.lookup.Resolvers;
 import io.epmesh.epmd.handshake.DistributionHandshake;
-import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
@@ -28,12 +27,12 @@ import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NameReservation;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.OwnNodes;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.table.NameLookup;
 import io.epmesh.names.table.NameTable;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -362,8 +361,8 @@ class ReplicatedMeshTest {
         }
 
         @Override
-        public boolean publishAt(NodeName node, InetSocketAddress endpoint) {
-            return false;
+        public OwnNodes localNodes() {
+            return new FakeMesh().localNodes;
         }
 
         @Override

@@ -60,6 +60,10 @@ public record Event(EventId id, Instant at, String kind, List<Field> fields) {
         /// A node of a dead peer was removed from lookups, because it could not be verified to be
         /// running.
         WITHDRAWN(Level.DEBUG),
+        /// A node has lacked a connection of its cluster for ten seconds.
+        SPLIT(Level.INFO),
+        /// A node no longer reports a split.
+        SPLIT_OVER(Level.INFO),
         /// A name now has several entries.
         CONFLICT(Level.INFO),
         /// A name has at most one entry again.
@@ -95,8 +99,8 @@ public record Event(EventId id, Instant at, String kind, List<Field> fields) {
             this.level = level;
         }
 
-        /// The level at which events of this kind are logged. It is debug for events about a single
-        /// node, and for events that another log message already reports.
+        /// The level at which events of this kind are logged. It is debug for the starts and stops
+        /// of nodes, and for events that another log message already reports.
         public Level level() {
             return level;
         }

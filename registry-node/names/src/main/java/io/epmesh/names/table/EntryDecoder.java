@@ -159,6 +159,7 @@ record EntryDecoder(
                 Optional.empty(),
                 node.host().filter(it -> !it.equals(node.node().host())).isPresent(),
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 }

@@ -6,6 +6,7 @@ import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.names.ClusterState;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
@@ -180,6 +181,10 @@ public final class NameEvents {
             if (now.containsKey(id)) {
                 return;
             }
+            if (isSplit(entry)) {
+                drafts.add(
+                        Draft.of(Kind.SPLIT_OVER).with("node", entry.node()).with("now", "gone"));
+            }
             if (phase(after, id.owner()) == Phase.ORPHANED) {
                 drafts.add(of(Kind.WITHDRAWN, entry).with("why", "unreachable"));
             } else {
@@ -199,6 +204,21 @@ public final class NameEvents {
         } else {
             drafts.add(of(kind.orElse(Kind.NAMED), is).with("was", was.node()));
         }
+        if (isSplit(is) != isSplit(was)) {
+            drafts.add(ofSplit(is.node(), is.cluster().orElse(ClusterState.UNKNOWN)));
+        }
+    }
+
+    private static boolean isSplit(@Nullable NodeEntry entry) {
+        return entry != null && entry.cluster().filter(ClusterState::isSplit).isPresent();
+    }
+
+    private static Draft ofSplit(FullName node, ClusterState now) {
+        if (!now.isSplit()) {
+            return Draft.of(Kind.SPLIT_OVER).with("node", node).with("now", now.kind());
+        }
+        Draft split = Draft.of(Kind.SPLIT).with("node", node).with("lacks", now.lacksText());
+        return now.cause().isEmpty() ? split : split.with("cause", now.cause());
     }
 
     /// Identifies a registration across tables.

@@ -260,6 +260,14 @@ public final class NameTable {
                 .toList();
     }
 
+    /// {@return the registrations whose nodes report a state, sorted by name} This visits no
+    /// mapping.
+    public Stream<NodeEntry> clusterNodes() {
+        return index.byName().keySet().stream()
+                .flatMap(name -> registrations(name).stream())
+                .filter(entry -> entry.cluster().isPresent());
+    }
+
     /// {@return for each local node that a mapping overrides, the port that other hosts are given}
     public Map<FullName, Integer> overriddenHere() {
         return index.overridden();

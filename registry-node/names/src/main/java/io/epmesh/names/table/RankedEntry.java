@@ -2,6 +2,7 @@ package io.epmesh.names.table;
 
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.names.ClusterState;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.EntryRank;
 import java.util.ArrayList;
@@ -117,7 +118,12 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
         order.removeAll(duplicates);
         List<RankedEntry> ranked = new ArrayList<>(held.size());
         EntryRank first = order.isEmpty() ? EntryRank.SOLE : EntryRank.WINNER;
-        ranked.add(winner.as(foreign.contains(winner) ? EntryRank.LOSER : first));
+        boolean hidesDrained =
+                winner.ref().owner().isEmpty()
+                        && duplicates.stream().anyMatch(one -> one.entry().isDrained());
+        ranked.add(
+                (hidesDrained ? winner.drained() : winner)
+                        .as(foreign.contains(winner) ? EntryRank.LOSER : first));
         order.forEach(one -> ranked.add(one.as(EntryRank.LOSER)));
         duplicates.forEach(one ->
                 ranked.add(
@@ -150,6 +156,12 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
                 && entry.creation().equals(now.creation())
                 && entry.address().equals(now.address())
                 && entry.port() == now.port();
+    }
+
+    /// Callers get only the winner, so a mapping must tell them that its node is drained.
+    private RankedEntry drained() {
+        return new RankedEntry(
+                ref, entry.with(Optional.of(ClusterState.DRAINED)), override, shadowed);
     }
 
     private RankedEntry as(EntryRank rank) {

@@ -65,12 +65,12 @@ final class NameIndex {
         return HostLocator.preferredPeer(peers.getOrDefault(host, List.of()).stream(), table());
     }
 
-    /// Leaves out a node whose port is 0, which means that it accepts no connections.
+    /// Leaves out a drained node, and one whose port is 0, which accepts no connections.
     private void update(FullName name) {
         String key = DomainNames.lower(name.name());
         Map<FullName, NodeEntry> group = byName.computeIfAbsent(key, _ -> new TreeMap<>());
         indexed.winner(name)
-                .filter(entry -> entry.port() != 0)
+                .filter(entry -> entry.port() != 0 && !entry.isDrained())
                 .ifPresentOrElse(entry -> group.put(name, entry), () -> group.remove(name));
         if (group.isEmpty()) {
             byName.remove(key);

@@ -23,6 +23,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -139,6 +140,7 @@ final class Api {
                     "/readyz",
                     "/metrics",
                     "/api/v1/names",
+                    "/api/v1/cluster",
                     "/api/v1/peers",
                     "/api/v1/mappings",
                     "/api/v1/cables",
@@ -158,6 +160,8 @@ final class Api {
     private CompletionStage<Reply> get(String path, Map<String, List<String>> query) {
         if (path.equals("/api/v1/names")) {
             checkQuery(query, "scope", "match");
+        } else if (path.equals("/api/v1/cluster")) {
+            checkQuery(query, "match");
         } else if (path.equals("/readyz")) {
             checkQuery(query, "mesh");
         } else {
@@ -180,7 +184,9 @@ final class Api {
                                             HttpResponseStatus.OK,
                                             text.getBytes(UTF_8),
                                             PROMETHEUS_TEXT));
-            case "/api/v1/names" -> done(names(query));
+            case "/api/v1/names" -> done(names(mesh.names(scope(query)), query));
+            case "/api/v1/cluster" ->
+                    done(names(mesh.history().table().clusterNodes().iterator(), query));
             case "/api/v1/peers" ->
                     done(Reply.list("peers", mesh.peers(), _ -> true, MeshJson::peer));
             case "/api/v1/mappings" ->
@@ -236,12 +242,11 @@ final class Api {
         return Reply.ok(out -> StatusJson.write(out, monitoring.meshName(), status, own, orphaned));
     }
 
-    private Reply names(Map<String, List<String>> query) {
-        Scope scope = scope(query);
+    private Reply names(Iterator<NodeEntry> all, Map<String, List<String>> query) {
         Optional<Glob> glob = parameter(query, "match").map(Glob::parse);
         return Reply.list(
                 "names",
-                mesh.names(scope),
+                all,
                 (NodeEntry entry) -> glob.isEmpty() || glob.get().matches(entry.node()),
                 MeshJson::node);
     }

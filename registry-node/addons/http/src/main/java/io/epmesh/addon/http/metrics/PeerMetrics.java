@@ -17,10 +17,14 @@ import io.epmesh.epmd.admission.EpmdStatistics;
 import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.discovery.MeshNetwork;
 import io.epmesh.gossip.runtime.GossipStatistics;
+import io.epmesh.names.ClusterState;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameCounts;
+import java.util.Collection;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +64,7 @@ public record PeerMetrics(
                             epmd(out, epmd.get());
                             dns(out, dns.get());
                             names(out, mesh.counts());
+                            cluster(out, mesh.localNodes().all());
                             peers(out, mesh.peers());
                             status(out, status, own.joined());
                             unwritten(out, own.unwritten());
@@ -133,6 +138,19 @@ public record PeerMetrics(
             }
         }
         out.gauge("epmesh_conflicts", "Names with more than one entry.").sample(counts.conflicts());
+    }
+
+    private static void cluster(Exposition out, Collection<PublishedNode> here) {
+        out.gauge(
+                "epmesh_cluster_nodes", "Nodes of this host, by how they stand in their cluster.");
+        for (ClusterState.Kind kind : EnumSet.complementOf(EnumSet.of(ClusterState.Kind.UNKNOWN))) {
+            long count =
+                    here.stream()
+                            .flatMap(it -> it.cluster().stream())
+                            .filter(it -> it.kind() == kind)
+                            .count();
+            out.sample(count, "state", kind.toString());
+        }
     }
 
     private static void peers(Exposition out, Iterator<PeerEntry> peers) {
