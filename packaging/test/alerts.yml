@@ -76,3 +76,16 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 2m
         exp_samples: []
+
+  - name: a node of a is split for five minutes, and one of b is drained
+    interval: 1m
+    input_series:
+      - {series: 'epmesh_cluster_nodes{instance="a", state="split"}', values: 1x5 0x4}
+      - {series: 'epmesh_cluster_nodes{instance="b", state="drained"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="EpmeshClusterSplit", instance="a"}', value: 1}]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []

@@ -173,7 +173,7 @@ fix_cables() ->
 cables() ->
     ask_list(cables).
 
-%% @doc Takes this node out of its cluster. It stays registered, and no node connects to it by itself.
+%% @doc Takes this node out of its cluster. It stays registered, and accepts connections.
 -spec drain() -> ok | {error, reason()}.
 drain() ->
     epmesh_drain:drain().

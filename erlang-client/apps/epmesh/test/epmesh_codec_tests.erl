@@ -88,7 +88,8 @@ hello_hasTheGoldenFields_test() ->
 tokenRequests_areGolden_test() ->
     ?assertEqual(golden("request-challenge"), epmesh_codec:request(?NUMBER, challenge)),
     ?assertEqual(golden("request-prove"), epmesh_codec:request(?NUMBER, {prove, <<"ab">>})),
-    ?assertMatch({answer, _, {challenge, <<"/t">>, <<"n">>, <<"ab">>}}, decoded("answer-challenge")).
+    {answer, _, Challenge} = decoded("answer-challenge"),
+    ?assertEqual({challenge, <<"/t">>, <<"n">>, <<"ab">>}, Challenge).
 
 %% The peer's tests have the same values.
 tokenProofs_haveTheKnownValues_test() ->

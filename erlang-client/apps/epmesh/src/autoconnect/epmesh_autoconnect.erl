@@ -227,8 +227,11 @@ await_knowledge({Obstacle, State}, Wait) ->
         false -> State
     end.
 
-count_connected(#state{targets = Targets, dialler = Dialler}) ->
-    Connected = maps:from_list([{Node, true} || Node <- epmesh_dial:connected(Dialler)]),
+connected(#state{dialler = Dialler}) ->
+    maps:from_list([{Node, true} || Node <- epmesh_dial:connected(Dialler)]).
+
+count_connected(#state{targets = Targets} = State) ->
+    Connected = connected(State),
     length([Target || Target <- maps:values(Targets), is_connected(Target, Connected)]).
 
 is_connected(#target{entry = Entry, names = Names}, Connected) ->
@@ -351,10 +354,8 @@ attempted(Monitor, Result, #state{targets = Targets} = State) ->
         (_, #target{next = Next} = Target) when Next =:= Monitor -> schedule(Result, Target);
         (_, Target) -> Target
     end,
-    Reached = [
-        Node
-     || Result =:= connected, {Node, #target{next = Next}} <- maps:to_list(Targets), Next =:= Monitor
-    ],
+    Tried = [Node || {Node, #target{next = Next}} <- maps:to_list(Targets), Next =:= Monitor],
+    Reached = [Node || Result =:= connected, Node <- Tried],
     Split = lists:foldl(fun epmesh_split:connected/2, State#state.split, Reached),
     State#state{targets = maps:map(Schedule, Targets), split = Split}.
 
@@ -378,7 +379,7 @@ schedule(Result, #target{refusals = Before} = Target) ->
 %% Reporting a split.
 
 check_split(#state{targets = Targets, search = Search, split = Before} = State) ->
-    Connected = maps:from_list([{Node, true} || Node <- epmesh_dial:connected(State#state.dialler)]),
+    Connected = connected(State),
     Mismatched = epmesh_problems:mismatched(maps:keys(Connected), Search),
     Lost = [
         {Node, Target}

@@ -17,7 +17,7 @@
 -define(MAX_SECONDS, 86400).
 
 -opaque wait() ::
-    {default | set, Seconds :: non_neg_integer(), Deadline :: integer(), Nodes :: non_neg_integer()}.
+    {default | set, Seconds :: non_neg_integer(), Deadline :: integer(), N :: non_neg_integer()}.
 
 %% What a node waits for.
 -type obstacle() ::

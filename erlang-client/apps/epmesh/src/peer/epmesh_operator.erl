@@ -48,7 +48,8 @@ hold(Request, Timeout) ->
 authorize(Given, Socket, Ask) ->
     case {Ask(challenge), inet:sockname(Socket), inet:peername(Socket)} of
         {{ok, {challenge, File, Nonce, Proof}}, {ok, Own}, {ok, Peer}} ->
-            case [T || {ok, T} <- [or_named(Given, File)], proof($P, T, Nonce, Own, Peer) =:= Proof] of
+            Found = [Token || {ok, Token} <- [or_named(Given, File)]],
+            case [T || T <- Found, proof($P, T, Nonce, Own, Peer) =:= Proof] of
                 [Token] -> Ask({prove, proof($C, Token, Nonce, Own, Peer)});
                 [] -> {ok, no_token}
             end;
@@ -62,7 +63,9 @@ authorize(Given, Socket, Ask) ->
     end.
 
 %% The proof that the peer ($P) or the client ($C) has the token, for one connection.
--spec proof($P | $C, Token :: binary(), Nonce :: binary(), Client :: End, Peer :: End) -> binary() when
+-spec proof($P | $C, Token :: binary(), Nonce :: binary(), Client :: End, Peer :: End) ->
+    binary()
+when
     End :: {inet:ip_address(), inet:port_number()}.
 proof(Side, Token, Nonce, Client, Peer) ->
     Ends = [[epmesh_fields:string(bytes(Ip)), <<Port:16>>] || {Ip, Port} <- [Client, Peer]],

@@ -26,7 +26,7 @@ send(Sent) ->
 ask(State) ->
     case epmesh_session:request({cluster, epmesh_self:name(), State}, ms(request)) of
         {ok, ok} -> ok;
-        {error, {unknown_type, _}} -> {error, {version, <<"this needs a newer peer. Upgrade it.">>}};
+        {error, {unknown_type, _}} -> {error, {version, <<"upgrade the peer for this.">>}};
         {error, _} = Error -> Error
     end.
 

@@ -223,7 +223,8 @@
 %% client has dialled. The field for a token stays empty.
 -spec hello(FullName :: binary(), Dialled :: loopback | network) -> binary().
 hello(Node, Dialled) ->
-    Body = <<?OPCODE, ?VERSION:16, ?VERSION:16, (string(Node))/binary, 0:16, (features(Dialled)):32>>,
+    Features = features(Dialled),
+    Body = <<?OPCODE, ?VERSION:16, ?VERSION:16, (string(Node))/binary, 0:16, Features:32>>,
     <<(byte_size(Body)):16, Body/binary>>.
 
 features(loopback) -> ?STOP_QUERY bor ?DELAYS;

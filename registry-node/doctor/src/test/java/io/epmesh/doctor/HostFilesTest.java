@@ -41,6 +41,25 @@ class HostFilesTest {
     }
 
     @Test
+    void run_groupOfTheTokenCanReadTheKey_isWrong() throws Exception {
+        Path key = data.resolve("mesh.pem");
+        MeshKey.create(key);
+        MeshKeys.certify(data, "h1");
+        Path token = Files.writeString(data.resolve("token"), "x".repeat(16));
+        Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-r-----"));
+        Map<String, String> variables = Map.of("EPMESH_OPERATOR_FILE", token.toString());
+        assertThat(results(Optional.empty(), variables)).allMatch(CheckResult::isOk);
+
+        Files.setPosixFilePermissions(key, Files.getPosixFilePermissions(token));
+
+        assertThat(results(Optional.empty(), variables))
+                .filteredOn(it -> !it.isOk())
+                .singleElement()
+                .asString()
+                .contains("can read both", "chmod 600");
+    }
+
+    @Test
     void run_noToken_needsNoHardening() throws Exception {
         assertThat(results(Optional.empty())).noneMatch(CheckResult::isHardening);
     }
@@ -69,6 +88,11 @@ class HostFilesTest {
     }
 
     private List<CheckResult> results(Optional<String> peer) throws Exception {
+        return results(peer, Map.of());
+    }
+
+    private List<CheckResult> results(Optional<String> peer, Map<String, String> variables)
+            throws Exception {
         Map<ConfigurationKey, String> flags =
                 Map.of(
                         ConfigurationKey.DATA_DIR,
@@ -79,7 +103,7 @@ class HostFilesTest {
                         "true");
         Configuration configuration =
                 Configuration.of(
-                        Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
+                        Sources.read(flags, Optional.empty(), variables), HostFacts.read(Map.of()));
         CheckResults results = new CheckResults();
         new HostFiles(configuration, peer, results).run();
         return results.all();

@@ -79,6 +79,18 @@ class MappingsImportCommandTest {
     }
 
     @Test
+    void member_isKeptByBackups_andAssumedForThoseOfOlderReleases() throws Exception {
+        imported(peer, "a@here 1 --member\nb@here 2", 0);
+        String export = run(peer, 0, "mappings", "--format", "json");
+        assertThat(export).containsSubsequence("\"member\":true", "b@here", "\"member\":false");
+        assertThat(imported(peer, export, 0)).startsWith("0 added, 0 replaced, 2 unchanged");
+
+        String older = export.replaceAll("\"member\":\\w+,", "");
+        assertThat(imported(peer, older, 0)).startsWith("0 added, 1 replaced, 1 unchanged");
+        assertThat(peer.get("/api/v1/mappings")).doesNotContain("\"member\":false");
+    }
+
+    @Test
     void fileInUtf16_isRefusedWithWhatToDo() throws Exception {
         Path file = Files.writeString(directory.resolve("saved"), "a@here 1", UTF_16);
         assertThat(run(peer, 2, "mappings", "import", file.toString()))
