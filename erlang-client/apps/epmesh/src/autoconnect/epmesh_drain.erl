@@ -7,6 +7,8 @@
 
 -import(epmesh_times, [ms/1]).
 
+-define(ROUNDS, 3).
+
 %% Nothing changes unless the peer takes the report, since others would connect again at once.
 -spec drain() -> ok | {error, epmesh_session:failure()}.
 drain() ->
@@ -14,7 +16,7 @@ drain() ->
     ok = epmesh_drained:set(true),
     case report() of
         ok ->
-            leave();
+            leave(?ROUNDS, nodes());
         Error ->
             ok = epmesh_drained:set(WasDrained),
             Error
@@ -39,14 +41,27 @@ report() ->
 
 %% Ends the visible connections. The other nodes are told first, since they would connect again if
 %% gossip were late, or their peer were down. A node without the client does not connect by itself.
-leave() ->
-    _ = rpc:multicall(nodes(), ?MODULE, has_drained, [epmesh_self:name()], ms(request)),
+%%
+%% A call that is under way, such as the release of a lock of global, would also connect again. So
+%% both sides refuse to look each other up for a moment. Nodes without epmesh_epmd cannot do that,
+%% and are disconnected once more.
+leave(_Rounds, []) ->
+    ok;
+leave(0, Back) ->
+    logger:warning("epmesh: this node is drained, but these nodes keep connecting: ~0tp", [Back]);
+leave(Rounds, _Back) ->
+    Others = nodes(),
+    _ = rpc:multicall(Others, ?MODULE, has_drained, [epmesh_self:name()], ms(request)),
+    _ = [epmesh_drained:part_from(atom_to_binary(Node, utf8)) || Node <- Others],
     %% With disconnect_node/1 alone, global would see a partition, and separate the other nodes.
     _ = [apply(global, disconnect, []) || erlang:function_exported(global, disconnect, 0)],
-    lists:foreach(fun erlang:disconnect_node/1, nodes()).
+    lists:foreach(fun erlang:disconnect_node/1, nodes()),
+    timer:sleep(ms(parting)),
+    leave(Rounds - 1, [N || epmesh_drained:is_drained(), N <- nodes(), lists:member(N, Others)]).
 
 -spec has_drained(Node :: binary()) -> ok.
 has_drained(Node) ->
+    ok = epmesh_drained:part_from(Node),
     lists:foreach(fun(Server) -> epmesh_autoconnect:leave_out(Server, Node) end, servers()).
 
 servers() ->

@@ -26,7 +26,7 @@ import java.util.Set;
 /// | since, ms since 1970, 64 | flags 8: the bits of Flag |
 /// | host: length 16, UTF-8 | address: the same, empty for the peer's own |
 /// | Extra: length 16, bytes | local address: as the host; may be empty |
-/// | cluster: 1 and a ClusterState; absent or 0 without one |
+/// | cluster: 1 and a ClusterState, or 0 |
 /// ```
 ///
 /// @param name the short name, or the full name if the short name is a duplicate
@@ -234,10 +234,8 @@ public record PublishedNode(
                 .string(host)
                 .string(address().orElse(""))
                 .bytes(epmd.extra())
-                .string(addresses.local().orElse(""));
-        if (cluster.isPresent()) {
-            out.optional(cluster, ClusterState::write);
-        }
+                .string(addresses.local().orElse(""))
+                .optional(cluster, ClusterState::write);
         return out.toBytes();
     }
 
@@ -265,6 +263,7 @@ public record PublishedNode(
         EpmdFields epmd = new EpmdFields(port, nodeType, versions, in.bytes("Extra"));
         Optional<String> local = unlessEmpty(in.string("localAddress"));
         NodeAddresses addresses = new NodeAddresses(address, local);
+        // COMPAT(0.10.0): its value ends here.
         Optional<ClusterState> cluster =
                 in.hasMore() ? in.optional("cluster", ClusterState::read) : Optional.empty();
         return new PublishedNode(name, host, addresses, epmd, creation, since, flags, cluster);

@@ -115,7 +115,7 @@ class ValueLayoutTest extends LayoutTableTest {
                         0002 6831
                         0008 31302e302e302e37
                         0002 01ff
-                        0000
+                        0000 | 00
                         """,
                         value -> PublishedNode.decode(NODE.key(), value).map(Object.class::cast)),
                 new Layout(
@@ -189,15 +189,16 @@ class ValueLayoutTest extends LayoutTableTest {
 
         assertThat(node.encode())
                 .hasToString(
-                        NODE.encode()
+                        withoutEnd(NODE.encode(), 1)
                                 + "01 02 00000009 00000001 0003 614062 0001 63".replace(" ", ""));
         assertThat(PublishedNode.decode(NODE.key(), node.encode())).hasValue(node);
     }
 
     @Test
-    void localAddress_comesLast() {
+    void localAddress_comesBeforeTheClusterState() {
         Bytes value = new FieldWriter().string("::1").toBytes();
-        Bytes longer = Bytes.copyOf(HexFormat.of().parseHex(withoutEnd(NODE.encode(), 2) + value));
+        Bytes longer =
+                Bytes.copyOf(HexFormat.of().parseHex(withoutEnd(NODE.encode(), 3) + value + "00"));
 
         PublishedNode node = PublishedNode.decode(NODE.key(), longer).orElseThrow();
 

@@ -56,6 +56,7 @@ final class DrainTest {
             assertThat(node.eval("{mnesia:stop(), epmesh:drain(), nodes()}."))
                     .isEqualTo("{stopped,ok,[]}");
             hosts.awaitStates(1, states("drained"));
+            assertThat(others.getFirst().eval("nodes().")).doesNotContain("shop@h3");
             String write = "mnesia:transaction(fun() -> mnesia:write({rows, meanwhile, 1}) end).";
             assertThat(others.getFirst().eval(write)).isEqualTo("{atomic,ok}");
             hosts.peer(3).kill();
@@ -65,7 +66,7 @@ final class DrainTest {
             ErlangNode shell = hosts.start(2, "shell", "", MODULE + " -hidden");
             assertThat(shell.eval("rpc:call(shop@h3, erlang, nodes, []).")).isEqualTo("[]");
             for (ErlangNode other : others) {
-                assertThat(other.eval(SEEN)).isEqualTo("[{nodedown,shop@h3}]");
+                assertThat(other.eval("length(nodes()).")).isEqualTo("2");
             }
 
             assertThat(shell.eval("rpc:call(shop@h3, epmesh, undrain, []).")).isEqualTo("ok");
@@ -75,7 +76,8 @@ final class DrainTest {
                             + " mnesia:dirty_read(rows, meanwhile).";
             assertThat(node.eval(read)).isEqualTo("[{rows,meanwhile,1}]");
             for (ErlangNode other : others) {
-                assertThat(other.eval(SEEN)).isEqualTo("[{nodedown,shop@h3},{nodeup,shop@h3}]");
+                assertThat(other.eval(SEEN))
+                        .matches("\\[(\\{nodedown,shop@h3},\\{nodeup,shop@h3},?)+]");
             }
         }
     }

@@ -444,15 +444,16 @@ public final class MessageCodec {
                         r ->
                                 new VersionVectorEntry(
                                         WriterId.read(r), r.i64("counter", 0), r.i64("hash"))),
-                in.hasMore() ? in.i64("brought") : 0);
+                (flags & 16) != 0 ? in.i64("brought") : 0);
     }
 
     private static void mappingsPull(FieldWriter out, MappingsPull pull) {
-        out.u8(pull.mayPullBack() ? 2 : 0).u32(pull.summaries().size());
+        boolean hasBrought = pull.broughtMillis() != 0;
+        out.u8((pull.mayPullBack() ? 2 : 0) | (hasBrought ? 16 : 0)).u32(pull.summaries().size());
         for (VersionVectorEntry summary : pull.summaries()) {
             out.put(summary.writer()).i64(summary.counter()).i64(summary.hash());
         }
-        if (pull.broughtMillis() != 0) {
+        if (hasBrought) {
             out.i64(pull.broughtMillis());
         }
     }

@@ -65,9 +65,10 @@ class MessageCodecTest {
     }
 
     @Test
-    void decode_mappingsPullWithMoreBytes_hasTheTimeOfBroughtWrites() {
+    void decode_mappingsPullWithFlag16_hasTheTimeOfBroughtWrites() {
         byte[] plain = Golden.bytes("mappings-pull");
         byte[] longer = Arrays.copyOf(plain, plain.length + Long.BYTES);
+        longer[HEADER_BYTES] |= 16;
         longer[longer.length - 1] = 5;
 
         assertThat(((Message.MappingsPull) MessageCodec.decode(longer).message()).broughtMillis())

@@ -113,10 +113,8 @@ final class EntryCodec {
                     .string(node.localAddress().orElse(""))
                     .bool(node.hasExplicitHost())
                     .list(node.otherAddresses(), FieldWriter::string)
-                    .list(node.hostAddresses(), FieldWriter::string);
-            if (node.cluster().isPresent()) {
-                fields.optional(node.cluster(), ClusterState::write);
-            }
+                    .list(node.hostAddresses(), FieldWriter::string)
+                    .optional(node.cluster(), ClusterState::write);
         });
     }
 
@@ -145,7 +143,7 @@ final class EntryCodec {
                 Optional.of(f.string("localAddress")).filter(it -> !it.isEmpty()),
                 f.bool("explicitHost"),
                 f.list("otherAddresses", g -> g.string("address")),
-                // COMPAT(0.10.0): it does not send this.
+                // COMPAT(0.10.0): it does not send these two.
                 f.hasMore() ? f.list("hostAddresses", g -> g.string("address")) : List.of(),
                 f.hasMore() ? f.optional("cluster", ClusterState::read) : Optional.empty());
     }

@@ -368,7 +368,7 @@ class MeshSessionHandlerTest extends SessionFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 31, 35, 43, 56, 128, 255})
+    @ValueSource(ints = {0, 31, 35, 44, 56, 128, 255})
     void unknownType_isAnsweredAndTheSessionGoesOn(int type) {
         welcome();
         in(new Frame(type, 5, new FieldWriter().u32(1).toBuffer()));
