@@ -35,6 +35,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,7 @@ public final class Daemon implements Core.Hooks {
     private final Deque<AutoCloseable> servers = new ArrayDeque<>();
     private volatile boolean isSignalled;
 
-    /// The fingerprints of the keys that are in use.
+    /// The fingerprints of the keys of the mesh in which this peer has started.
     private volatile List<String> keys;
 
     /// The addresses at which a peer actually answers; `http` is empty if it is off.
@@ -94,7 +95,7 @@ public final class Daemon implements Core.Hooks {
         TunnelKey tunnelKey = TunnelKey.of(key);
         RegistryParts registry = RegistryParts.of(configuration, tls::client, onBug, deadlines);
         key.ifPresent(registry.network()::describeKey);
-        registry.network().onNewKey(it -> keys = it.fingerprints());
+        registry.network().onNewKey(this::followKey);
         LookupParts lookups = LookupParts.of(registry);
         Replication replication = registry.replication();
         relay = new RelayAddon(registry, lookups.resolver(), tunnelKey);
@@ -189,6 +190,13 @@ public final class Daemon implements Core.Hooks {
     @Override
     public List<Setting> correct(List<Setting> settings) {
         return dns.withBoundAddress(settings);
+    }
+
+    /// A key that replaces all earlier ones at once may already be that of the host's next mesh.
+    private void followKey(MeshKey next) {
+        if (!Collections.disjoint(keys, next.fingerprints())) {
+            keys = next.fingerprints();
+        }
     }
 
     @Override

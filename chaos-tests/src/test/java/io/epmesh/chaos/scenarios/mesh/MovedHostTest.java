@@ -64,6 +64,24 @@ final class MovedHostTest {
         }
     }
 
+    @Test
+    void keyFile_isOverwrittenBeforeLeave_dataIsSetAside() throws Exception {
+        try (Hosts hosts = Hosts.start(1)) {
+            Host host = hosts.host(1);
+            Path key = newKey(host, "mesh.pem");
+            Peer peer = Peer.withKey(host, key, hosts.all());
+            peer.awaitHttp();
+            host.epmesh("add-node", "mock@test", "10.213.77.10:9100").orFail();
+            replaceKey(host, key, peer);
+            host.epmesh("leave").orFail();
+            eventually().until(() -> !peer.isRunning());
+
+            Peer.withKey(host, key, hosts.all()).awaitHttp();
+
+            assertThat(host.get("/api/v1/mappings")).doesNotContain("mock@test");
+        }
+    }
+
     /// The second start shows that the peer remembers which mappings it has brought.
     @Test
     void host_getsItsFirstKey_afterLeaveOnStop_sharesItsMappings_andLosesConflicts()
@@ -97,7 +115,7 @@ final class MovedHostTest {
     }
 
     @Test
-    void ownMesh_getsNewKeys_nothingIsSetAside() throws Exception {
+    void ownMesh_getsNewKeys_onlyThePeerThatLeftSetsDataAside() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             Host h1 = hosts.host(1);
             Host h2 = hosts.host(2);
@@ -131,7 +149,8 @@ final class MovedHostTest {
                 Stream.of("db@main", "after@theft", "while@away")
                         .forEach(it -> awaitMapping(host, it));
                 try (Stream<Path> files = Files.list(host.directory().resolve("data"))) {
-                    assertThat(files.map(Path::toString)).noneMatch(it -> it.contains("aside"));
+                    assertThat(files.anyMatch(it -> it.toString().contains("aside")))
+                            .isEqualTo(host.equals(h2));
                 }
             }
         }

@@ -55,6 +55,9 @@ final class LoopbackNodeTest {
                             assertThat(h2.get("/api/v1/names"))
                                     .contains("plain@h1", "resumable@h1"));
 
+            for (String rule : List.of("-j DROP", "-s 127.0.0.0/8 -j ACCEPT")) {
+                h1.run(("iptables -w -I INPUT -p tcp --dport 9103 " + rule).split(" ")).orFail();
+            }
             for (ErlangNode outside : List.of(remote, container)) {
                 eventually().until(() -> outside.reaches("open@h1"));
                 assertThat(outside.reaches("plain@h1")).isFalse();

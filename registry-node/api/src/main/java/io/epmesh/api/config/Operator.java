@@ -52,13 +52,13 @@ public final class Operator {
         return new Operator(UUID.randomUUID().toString(), file, true);
     }
 
-    /// Writes a new token to its file, which only this user can read. Does nothing once that has
-    /// succeeded, so a peer calls it whenever a client needs the file.
+    /// Writes a new token to its file, which only this user can read. Does nothing while that file
+    /// exists, so a peer calls it whenever a client needs the file.
     ///
     /// @return why it has failed, and what to do
     public synchronized Optional<String> save() {
         try {
-            if (!isSaved) {
+            if (!isSaved || (isOwn && !Files.exists(file))) {
                 Files.deleteIfExists(file); // first, so that a full disk has room
                 AtomicFile.write(file, token + "\n", PosixFilePermissions.fromString("rw-------"));
                 isSaved = true;
@@ -127,8 +127,8 @@ public final class Operator {
     /// {@return the answer to a session without the token} The Erlang client knows its first words.
     public String refusal() {
         String advice =
-                " Changes cannot pass a forwarded port, and a client of 0.10.0 needs that file in"
-                        + " EPMESH_OPERATOR_FILE."; // COMPAT(0.10.0)
+                " Changes cannot pass a forwarded port. EPMESH_OPERATOR_FILE must name no other"
+                        + " token, and a client of 0.10.0 needs that file there."; // COMPAT(0.10.0)
         if (!isOwn) {
             return "not allowed without the operator's token, which is in %s. %s%s"
                     .formatted(file, SERVICE_ADVICE, advice);

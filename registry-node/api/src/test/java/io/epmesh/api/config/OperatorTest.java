@@ -56,6 +56,16 @@ class OperatorTest {
     }
 
     @Test
+    void save_fileWasDeleted_writesItAgain() throws IOException {
+        Operator operator = Operator.create(directory.resolve("operator"));
+        assertThat(operator.save()).isEmpty();
+        Files.delete(operator.file());
+
+        assertThat(operator.save()).isEmpty();
+        assertThat(operator.admits(Operator.read(operator.file()).token())).isTrue();
+    }
+
+    @Test
     void save_directoryIsMissing_isReported_andSucceedsOnceItExists() throws IOException {
         Path file = directory.resolve("data/operator");
         Operator operator = Operator.create(file);

@@ -1,5 +1,6 @@
 package io.epmesh.core.lookup;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,10 @@ public sealed interface Target {
             Optional<StreamPort> streams,
             Optional<Supplier<Direct>> later)
             implements Target {
+        /// On Linux, this address leads only to a node that listens on all addresses. Unlike the
+        /// host's own addresses, it passes a firewall that admits only loopback.
+        public static final InetAddress UNUSED_LOOPBACK = InetAddress.ofLiteral("127.255.255.254");
+
         /// Creates a target for a node that has no pending registration to wait for.
         public Direct(List<InetSocketAddress> addresses, Optional<StreamPort> streams) {
             this(addresses, streams, Optional.empty());

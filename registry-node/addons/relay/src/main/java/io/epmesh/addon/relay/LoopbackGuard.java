@@ -4,6 +4,7 @@ import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.core.lookup.Resolution;
 import io.epmesh.core.lookup.Target;
 import io.epmesh.names.FullName;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
@@ -17,6 +18,8 @@ import java.util.Set;
 ///
 /// @param meshHosts the names of the mesh host, whose nodes are meant to be reached that way
 record LoopbackGuard(List<String> meshHosts) {
+    private static final boolean IS_LINUX = System.getProperty("os.name", "").equals("Linux");
+
     /// Replaces the loopback addresses of a node with other addresses of this host, at which it is
     /// reached if it listens on all. Empty if there are none.
     Optional<Target.Direct> fromOutside(FullName node, Target.Direct place) {
@@ -27,6 +30,11 @@ record LoopbackGuard(List<String> meshHosts) {
         int port = place.addresses().getFirst().getPort();
         Set<InetSocketAddress> others = new LinkedHashSet<>(place.addresses());
         others.removeIf(LoopbackGuard::isLoopback);
+        if (IS_LINUX
+                && place.addresses().stream()
+                        .anyMatch(it -> it.getAddress() instanceof Inet4Address)) {
+            others.add(new InetSocketAddress(Target.Direct.UNUSED_LOOPBACK, port));
+        }
         Set<Class<?>> families = new HashSet<>();
         for (InetAddress own : OwnAddresses.nonLoopback()) {
             if (families.add(own.getClass())) {

@@ -14,6 +14,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Iterator;
@@ -111,7 +112,10 @@ final class Connector {
     /// Whether the caller may not use this host's loopback, and the node is on this host. Its
     /// stream port must then lead to it only if its distribution port would.
     private static boolean needsCheck(Target.Direct node) {
-        return node.addresses().stream().noneMatch(it -> it.getAddress().isLoopbackAddress())
+        return node.addresses().stream()
+                        .map(InetSocketAddress::getAddress)
+                        .filter(InetAddress::isLoopbackAddress)
+                        .allMatch(Target.Direct.UNUSED_LOOPBACK::equals)
                 && node.streams()
                         .filter(it -> OwnAddresses.contains(it.address().getAddress()))
                         .isPresent();
