@@ -79,7 +79,7 @@ function showFacts(element, name) {
     node.cluster && ['Cluster', clusterFact(node.cluster)],
     ['Address', h('code', {}, address(node.address, node.port))],
     ['Source', nodeSource(node.source)],
-    dns && ['Name in DNS', h('code', {}, dns)],
+    dns && node.cluster?.state !== 'drained' && ['Name in DNS', h('code', {}, dns)],
     namesakes(node),
     !isMapping && ['Registered on', peerName(node.peer)],
     !isMapping && ['Part after the @', node.hostIs === 'verified' ? 'confirmed by the node'

@@ -12,8 +12,9 @@ const MAX_HOSTS = 6;
 export const dnsName = (name) => (mesh.services?.dns && mesh.status?.joined && /^[\w-]{1,63}$/.test(name)
   ? name.toLowerCase() + '.epmesh.internal' : null);
 
-/** The nodes by the part before the @. Case does not matter, as in DNS. */
-const byName = () => Map.groupBy(mesh.names.values(), (node) => node.name.toLowerCase());
+/** The nodes by the part before the @. As in DNS, case does not matter, and drained nodes are left out. */
+const byName = () => Map.groupBy([...mesh.names.values()].filter((node) => node.cluster?.state !== 'drained'),
+  (node) => node.name.toLowerCase());
 
 /** @param highlight is called with the name that the user points at, or null */
 export function sharedPanel(highlight) {
@@ -24,14 +25,14 @@ export function sharedPanel(highlight) {
     const all = [...byName()];
     const shown = first(MAX_NAMES, all, ([a, x], [b, y]) => y.length - x.length || compare(a, b))
       .map(([name, nodes]) => ({name, dns: dnsName(name), hosts: hosts(nodes)}));
-    const text = JSON.stringify([shown, all.length, mesh.namesKnown]);
+    const text = JSON.stringify([shown, all.length, mesh.namesKnown, mesh.names.size === 0]);
     if (text === last) return;
     last = text;
     highlight(null);
     show(element, h('h2', {}, shown.some((it) => it.dns) ? 'Names in DNS, and their hosts' : 'Names and their hosts'),
       h('ul', {class: 'shared'}, shown.map(item)),
       all.length > MAX_NAMES && h('a', {href: '#/names'}, `and ${count(all.length - MAX_NAMES)} more`),
-      mesh.namesKnown && all.length === 0 && h('p', {class: 'empty'},
+      mesh.namesKnown && mesh.names.size === 0 && h('p', {class: 'empty'},
         'No node is registered yet. Start one on the peer’s host: erl -sname a'));
   }
 

@@ -1,5 +1,6 @@
 package io.epmesh.addon.dns;
 
+import io.epmesh.names.ClusterState;
 import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.base.Waits.HANG_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -104,6 +105,16 @@ class DnsServerTest {
         assertThat(dig("a.epmesh.internal")).containsPattern("\\s1\\s+IN\\s+A\\s+10.0.0.1");
         mesh.unregister(1, "a");
         assertThat(dig("a.epmesh.internal")).contains("NXDOMAIN", "SOA");
+    }
+
+    @Test
+    void drainedNode_isLeftOut_untilItReturns() throws Exception {
+        mesh.register(1, MeshState.verified("a@h1", 9001));
+        mesh.register(2, MeshState.verified("a@H2", 9001).with(Optional.of(ClusterState.DRAINED)));
+        assertThat(records("a.epmesh.internal")).containsExactly("10.0.0.1");
+
+        mesh.register(2, MeshState.verified("a@H2", 9001));
+        assertThat(records("a.epmesh.internal")).containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2");
     }
 
     @Test
