@@ -378,12 +378,21 @@ schedule(Result, #target{refusals = Before} = Target) ->
 
 %% Reporting a split.
 
-check_split(#state{targets = Targets, search = Search, split = Before} = State) ->
+%% While the peer is down, the targets may include nodes that have stopped.
+check_split(State) ->
+    case epmesh_shared_state:outage() of
+        undefined -> update_split(State);
+        _ -> State
+    end.
+
+update_split(#state{targets = Targets, search = Search, split = Before} = State) ->
     Connected = connected(State),
     Mismatched = epmesh_problems:mismatched(maps:keys(Connected), Search),
     Lost = [
         {Node, Target}
-     || {Node, #target{entry = #{state := up} = Entry} = Target} <- maps:to_list(Targets),
+     || {Node, #target{entry = Entry} = Target} <- maps:to_list(Targets),
+        %% A restart of the missing node's peer does not end a split.
+        map_get(state, Entry) =:= up orelse epmesh_split:lacks(Node, Before),
         map_get(port, Entry) > 0,
         not is_map_key(drained, Entry),
         not is_connected(Target, Connected)

@@ -7,8 +7,6 @@
 
 -import(epmesh_times, [ms/1]).
 
--define(ROUNDS, 3).
-
 %% Nothing changes unless the peer takes the report, since others would connect again at once.
 -spec drain() -> ok | {error, epmesh_session:failure()}.
 drain() ->
@@ -16,7 +14,9 @@ drain() ->
     ok = epmesh_drained:set(true),
     case report() of
         ok ->
-            leave(?ROUNDS, nodes());
+            ok = leave(),
+            _ = report(),
+            ok;
         Error ->
             ok = epmesh_drained:set(WasDrained),
             Error
@@ -39,29 +39,42 @@ report() ->
         false -> {error, {not_allowed, <<"this VM is no node of a cluster.">>}}
     end.
 
+%% Runs in its own process, which restores the cookie even if the caller or its application ends.
+%% The lock keeps a second call from saving the temporary cookie.
+leave() ->
+    {_, Monitor} = spawn_monitor(fun() ->
+        true = group_leader(whereis(init), self()),
+        global:trans({?MODULE, self()}, fun() -> leave(nodes()) end, [node()])
+    end),
+    receive
+        {'DOWN', Monitor, process, _, normal} -> ok;
+        {'DOWN', Monitor, process, _, Reason} -> exit(Reason)
+    end.
+
 %% Ends the visible connections. The other nodes are told first, since they would connect again if
-%% gossip were late, or their peer were down. A node without the client does not connect by itself.
+%% gossip were late, or their peer were down.
 %%
-%% A call that is under way, such as the release of a lock of global, would also connect again. So
-%% both sides refuse to look each other up for a moment. Nodes without epmesh_epmd cannot do that,
-%% and are disconnected once more.
-leave(_Rounds, []) ->
+%% Any message that is under way would connect again at once. That would undo the drain, and global
+%% would separate the other nodes while it still handles the first loss. Only another cookie keeps
+%% all kinds of nodes away, so this node has one for a moment.
+leave([]) ->
     ok;
-leave(0, Back) ->
-    logger:warning("epmesh: this node is drained, but these nodes keep connecting: ~0tp", [Back]);
-leave(Rounds, _Back) ->
-    Others = nodes(),
+leave(Others) ->
     _ = rpc:multicall(Others, ?MODULE, has_drained, [epmesh_self:name()], ms(request)),
-    _ = [epmesh_drained:part_from(atom_to_binary(Node, utf8)) || Node <- Others],
-    %% With disconnect_node/1 alone, global would see a partition, and separate the other nodes.
-    _ = [apply(global, disconnect, []) || erlang:function_exported(global, disconnect, 0)],
-    lists:foreach(fun erlang:disconnect_node/1, nodes()),
-    timer:sleep(ms(parting)),
-    leave(Rounds - 1, [N || epmesh_drained:is_drained(), N <- nodes(), lists:member(N, Others)]).
+    Cookie = erlang:get_cookie(),
+    Temporary = binary_to_atom(base64:encode(erlang:md5(term_to_binary({Cookie, node()}))), utf8),
+    true = erlang:set_cookie(node(), Temporary),
+    try
+        %% With disconnect_node/1 alone, global would see a partition, and separate the others.
+        _ = [apply(global, disconnect, []) || erlang:function_exported(global, disconnect, 0)],
+        lists:foreach(fun erlang:disconnect_node/1, nodes()),
+        timer:sleep(ms(parting))
+    after
+        [erlang:set_cookie(node(), Cookie) || is_alive(), erlang:get_cookie() =:= Temporary]
+    end.
 
 -spec has_drained(Node :: binary()) -> ok.
 has_drained(Node) ->
-    ok = epmesh_drained:part_from(Node),
     lists:foreach(fun(Server) -> epmesh_autoconnect:leave_out(Server, Node) end, servers()).
 
 servers() ->

@@ -2,7 +2,7 @@
 %% missing only after a while, so that nodes which start and stop cause no report.
 -module(epmesh_split).
 
--export([new/0, next/3, view/1, connected/2]).
+-export([new/0, next/3, view/1, connected/2, lacks/2]).
 
 -export_type([split/0, view/0, wanted/0]).
 
@@ -18,6 +18,10 @@ new() -> {none, #{}}.
 
 -spec view(split()) -> view().
 view({View, _Since}) -> View.
+
+-spec lacks(Node :: binary(), split()) -> boolean().
+lacks(Node, {{split, Overdue}, _Since}) -> lists:keymember(Node, 1, Overdue);
+lacks(_Node, _Split) -> false.
 
 %% An attempt has succeeded, although the connection may be gone again before the next check.
 -spec connected(Node :: binary(), split()) -> split().

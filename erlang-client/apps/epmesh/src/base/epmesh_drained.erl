@@ -2,9 +2,7 @@
 %% variable EPMESH_DRAINED or the application's setting drained. That outlasts the client's servers.
 -module(epmesh_drained).
 
--export([is_drained/0, set/1, check_setting/0, part_from/1, is_parting_from/1]).
-
--import(epmesh_times, [ms/1, now_ms/0]).
+-export([is_drained/0, set/1, claim/0, check_setting/0]).
 
 -spec is_drained() -> boolean().
 is_drained() ->
@@ -17,15 +15,14 @@ is_drained() ->
 set(IsDrained) ->
     persistent_term:put(?MODULE, IsDrained).
 
-%% Makes lookups of a node fail for a moment, while that node or this one drains.
--spec part_from(Node :: binary()) -> ok.
-part_from(Node) ->
-    epmesh_shared_state:set_parting(Node, now_ms() + ms(parting)).
+%% Renames the variable, so that nodes started by this one do not inherit it, and leave this node.
+-spec claim() -> ok.
+claim() ->
+    Move = fun(Value) -> os:putenv(claimed(), Value) andalso os:unsetenv("EPMESH_DRAINED") end,
+    lists:foreach(Move, [os:getenv("EPMESH_DRAINED")] -- [false]).
 
--spec is_parting_from(Node :: binary()) -> boolean().
-is_parting_from(Node) ->
-    Until = epmesh_shared_state:parting(Node),
-    Until =/= none andalso now_ms() < Until.
+claimed() ->
+    "_EPMESH_DRAINED_" ++ os:getpid().
 
 %% Logs an invalid setting. It counts as true, because its author did not want the default.
 -spec check_setting() -> ok.
@@ -42,7 +39,7 @@ check_setting() ->
     end.
 
 setting() ->
-    case os:getenv("EPMESH_DRAINED", "") of
+    case os:getenv("EPMESH_DRAINED", os:getenv(claimed(), "")) of
         "" -> application:get_env(epmesh, drained, false);
         "true" -> true;
         "false" -> false;

@@ -14,7 +14,7 @@
 -export([set_host_addresses/3, host_addresses/2]).
 -export([set_host/2, host/1, set_registration/1, registration/0]).
 -export([set_name_status/1, name_status/0, set_problems/1, problems/0]).
--export([session/0, set_cluster_view/1, cluster_views/0, set_parting/2, parting/1]).
+-export([session/0, set_cluster_view/1, cluster_views/0]).
 -export([count_resumption/0, resumptions/0, add_subscriber/2, remove_subscriber/1, subscribers/0]).
 
 -type peer() :: #{
@@ -199,14 +199,6 @@ cluster_views() ->
     catch
         error:badarg -> []
     end.
-
-%% Until when a node is not looked up, because of a drain. Written by epmesh_drained.
-
--spec set_parting(Node :: binary(), Until :: integer()) -> ok.
-set_parting(Node, Until) -> set_if_started({parting, Node}, Until).
-
--spec parting(Node :: binary()) -> integer() | none.
-parting(Node) -> get({parting, Node}, none).
 
 %% Counts a connection that has resumed after an interruption. Called by epmesh_streams.
 

@@ -40,14 +40,9 @@ look_up(Name, Host, Family, Purpose) ->
             for_net_kernel(Node, Family);
         {{ok, Node}, false} ->
             Lookup = #lookup{node = Node, host = Host, family = Family, purpose = Purpose},
-            unless_parting(epmesh_drained:is_parting_from(Node), Lookup)
+            {Way, Listed} = epmesh_way:choose(facts(Lookup)),
+            open(Way, Listed, Lookup)
     end.
-
-unless_parting(true, _Lookup) ->
-    {error, drained};
-unless_parting(false, Lookup) ->
-    {Way, Listed} = epmesh_way:choose(facts(Lookup)),
-    open(Way, Listed, Lookup).
 
 %% In OTP 24 and 25, net_kernel first checks that the node may have an address. It must never wait,
 %% so it gets a cached or a dummy one. The process that connects then asks again.

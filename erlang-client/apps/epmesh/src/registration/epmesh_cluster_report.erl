@@ -32,10 +32,8 @@ ask(State) ->
 
 sent(ok, Report) ->
     {ok, {Report, ok}};
-sent({error, {Code, Text}} = Error, {_, State} = Report) when
-    Code =:= not_allowed; Code =:= version
-->
-    _ = [warn(Text) || State =:= drained, epmesh_shared_state:is_first_warning(?MODULE)],
+sent({error, {Code, Text}} = Error, Report) when Code =:= not_allowed; Code =:= version ->
+    _ = [warn(Text) || epmesh_drained:is_drained(), epmesh_shared_state:is_first_warning(?MODULE)],
     {Error, {Report, Error}};
 sent(Error, _Report) ->
     %% The peer may have taken the report, so the next one is sent whatever it says.
@@ -51,7 +49,10 @@ state() ->
     end.
 
 state(_IsDrained = true) ->
-    drained;
+    case nodes() of
+        [] -> drained;
+        _ -> drained_but_connected
+    end;
 state(false) ->
     merge([View || {_Server, View} <- epmesh_shared_state:cluster_views()]).
 

@@ -75,7 +75,12 @@
 
 %% How a node stands in its cluster. A split has the number of missing nodes, and the first of them.
 -type cluster_state() ::
-    none | whole | alone | drained | {split, pos_integer(), [binary()], Cause :: binary()}.
+    none
+    | whole
+    | alone
+    | drained
+    | drained_but_connected
+    | {split, pos_integer(), [binary()], Cause :: binary()}.
 
 %% A position in a peer's sequence of name changes: the peer's incarnation, and a sequence number.
 -type version() :: {Run :: integer(), Number :: integer()}.
@@ -319,7 +324,8 @@ cluster_state(none) -> <<0>>;
 cluster_state(whole) -> cluster_state(1, 0, [], <<>>);
 cluster_state({split, Missing, Lacks, Cause}) -> cluster_state(2, Missing, Lacks, Cause);
 cluster_state(alone) -> cluster_state(3, 0, [], <<>>);
-cluster_state(drained) -> cluster_state(4, 0, [], <<>>).
+cluster_state(drained) -> cluster_state(4, 0, [], <<>>);
+cluster_state(drained_but_connected) -> cluster_state(4, 0, [], <<"connected">>).
 
 cluster_state(Kind, Missing, Lacks, Cause) ->
     [<<1, Kind, Missing:32, (length(Lacks)):32>> | [string(Text) || Text <- Lacks ++ [Cause]]].

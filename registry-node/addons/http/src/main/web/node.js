@@ -102,7 +102,7 @@ const CLUSTER_STATES = {
 };
 
 function clusterFact({state: word, missing, lacks, cause}) {
-  if (word !== 'split') return CLUSTER_STATES[word];
+  if (word !== 'split') return CLUSTER_STATES[word] + (cause ? ', but it has connections' : '');
   return ['not connected to ', lacks.map((it, i) => [i > 0 && ', ', nodeLink(it)]),
     missing > lacks.length && ` and ${count(missing - lacks.length)} more`,
     cause && h('span', {class: 'soft'}, ` (${cause.replaceAll('_', ' ')})`)];

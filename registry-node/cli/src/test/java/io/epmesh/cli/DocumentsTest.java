@@ -55,6 +55,8 @@ class DocumentsTest {
                 Set.of(
                         "EPMESH_AUTO_CONNECT",
                         "EPMESH_WAIT_SECONDS",
+                        "EPMESH_WAIT_NODES",
+                        "EPMESH_DRAINED",
                         "EPMESH_RESUME")); // read by the Erlang client
         variables.add("EPMESH_JAVA_OPTIONS"); // read by the launcher
         variables.add("EPMESH_KEY"); // a secret, so it has no configuration key

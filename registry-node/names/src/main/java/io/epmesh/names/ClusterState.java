@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 ///
 /// @param missing how many nodes a split node lacks
 /// @param lacks the first of those nodes
-/// @param cause why it lacks them, as one word; empty if the node does not know
+/// @param cause why it lacks them, as one word, or empty. It is `connected` for a drained node that
+///   has a visible connection
 public record ClusterState(Kind kind, long missing, List<FullName> lacks, String cause) {
     public static final ClusterState DRAINED = of(Kind.DRAINED);
     public static final ClusterState UNKNOWN = of(Kind.UNKNOWN);

@@ -95,6 +95,40 @@ final class DrainTest {
         assertThat(node.eval(create)).isEqualTo("{atomic,ok}");
     }
 
+    /// The sender has no client, so nothing tells it that the node drains.
+    @ParameterizedTest
+    @EnumSource
+    void drain_whileANodeKeepsSending_separatesNoOthers_andSaysThatItIsConnected(Otp otp)
+            throws Exception {
+        try (ClusterHosts hosts = new ClusterHosts(otp)) {
+            hosts.startPeers();
+            ErlangNode node = hosts.start(3, "shop", SHOP + " EPMESH_DRAINED=false", MODULE);
+            List<ErlangNode> others =
+                    List.of(
+                            hosts.start(1, "shop", "", ""),
+                            hosts.start(2, "shop", SHOP, MODULE),
+                            hosts.start(4, "shop", SHOP, MODULE));
+            for (ErlangNode other : others) {
+                eventually().until(() -> other.eval("length(nodes()).").equals("3"));
+                other.eval("global:sync(), " + RECORD);
+            }
+            others.getFirst()
+                    .eval("spawn(fun Next() -> {x, shop@h3} ! hi, timer:sleep(20), Next() end).");
+
+            assertThat(node.eval("{epmesh:drain(), erlang:get_cookie()}.")).isEqualTo("{ok,chaos}");
+
+            eventually().until(() -> node.eval("length(nodes()).").equals("3"));
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(hosts.host(1).epmesh("cluster").out())
+                                    .containsPattern("shop@h3 +drained +connected"));
+            for (ErlangNode other : others) {
+                assertThat(other.eval(SEEN)).doesNotContainPattern("h[124]");
+            }
+            assertThat(node.eval("os:getenv(\"EPMESH_DRAINED\").")).isEqualTo("false");
+        }
+    }
+
     @Test
     void settings_startANodeDrained_orHoldItsBoot() throws Exception {
         try (ClusterHosts hosts = new ClusterHosts(Otp.INSTALLED)) {

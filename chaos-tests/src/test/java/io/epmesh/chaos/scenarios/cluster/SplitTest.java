@@ -52,6 +52,12 @@ final class SplitTest {
                             "web@h3", "alone"));
             checkReports(hosts);
 
+            hosts.peer(2).kill();
+            eventually().until(() -> "unknown".equals(hosts.states(1).get("db@h2")));
+            hosts.peer(2).restart();
+            eventually().until(() -> "split db@h1".equals(hosts.states(1).get("db@h2")));
+            assertThat(hosts.splitEvents(1)).noneMatch(it -> it.contains("split-over node=db@h1"));
+
             hosts.host(1).dropNothing();
             hosts.host(2).dropNothing();
             other.kill();

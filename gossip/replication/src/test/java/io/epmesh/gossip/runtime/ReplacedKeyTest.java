@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -134,7 +135,7 @@ class ReplacedKeyTest {
     }
 
     private static Stream<String> values(Snapshot snapshot) {
-        return Stream.ofNullable(snapshot.mappings().get(new Key(2, bytes("db"))))
+        return Optional.ofNullable(snapshot.mappings().get(new Key(2, bytes("db")))).stream()
                 .flatMap(it -> it.candidates().stream())
                 .map(it -> it.value().toUtf8());
     }

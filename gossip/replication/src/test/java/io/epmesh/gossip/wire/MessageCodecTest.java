@@ -307,17 +307,4 @@ class MessageCodecTest {
         assertThat(bytes).endsWith(0, 2, 'h', '1');
         assertThat(MessageCodec.decode(bytes).message()).isEqualTo(state);
     }
-
-    /// COMPAT(0.10.0)
-    @Test
-    void mappingsPull_withoutItsLastField_hasNoBroughtWrites() {
-        byte[] bytes =
-                MessageCodec.encode(
-                        GoldenMessages.HEADER, new Message.MappingsPull(true, List.of(), 7));
-
-        assertThat(MessageCodec.decode(bytes).message())
-                .isEqualTo(new Message.MappingsPull(true, List.of(), 7));
-        assertThat(MessageCodec.decode(Arrays.copyOf(bytes, bytes.length - Long.BYTES)).message())
-                .isEqualTo(new Message.MappingsPull(true, List.of()));
-    }
 }

@@ -24,6 +24,8 @@ public final class Sources {
                     "EPMESH_VIA",
                     "EPMESH_AUTO_CONNECT",
                     "EPMESH_WAIT_SECONDS",
+                    "EPMESH_WAIT_NODES",
+                    "EPMESH_DRAINED",
                     "EPMESH_RESUME");
 
     /// The launcher reads this variable, and does not pass it on.

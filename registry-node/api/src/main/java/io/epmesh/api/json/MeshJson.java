@@ -140,8 +140,8 @@ public final class MeshJson {
         if (state.isSplit()) {
             json.writeNumberProperty("missing", state.missing());
             array(json, "lacks", state.lacks(), (j, name) -> j.writeString(name.toString()));
-            optional(json, "cause", Optional.of(state.cause()).filter(it -> !it.isEmpty()));
         }
+        optional(json, "cause", Optional.of(state.cause()).filter(it -> !it.isEmpty()));
         json.writeEndObject();
     }
 

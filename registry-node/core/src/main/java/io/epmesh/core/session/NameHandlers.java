@@ -4,6 +4,7 @@ import io.epmesh.api.session.NameCalls;
 import io.epmesh.api.session.Nothing;
 import io.epmesh.api.session.Part;
 import io.epmesh.core.mesh.Mesh;
+import io.epmesh.names.ClusterState;
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
 import io.epmesh.names.NodeEntry;
@@ -89,7 +90,11 @@ record NameHandlers(Mesh mesh) {
     private static NameUpdate reachable(NameUpdate update, Session session) {
         List<NodeEntry> nodes =
                 reachable(update.nodes(), session).stream()
-                        .map(it -> it.isDrained() ? it : it.with(Optional.empty()))
+                        .map(it ->
+                                it.with(
+                                        it.isDrained()
+                                                ? Optional.of(ClusterState.DRAINED)
+                                                : Optional.empty()))
                         .toList();
         return new NameUpdate(update.kind(), update.more(), update.version(), nodes, update.gone());
     }

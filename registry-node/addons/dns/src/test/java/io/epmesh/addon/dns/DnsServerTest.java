@@ -1,6 +1,5 @@
 package io.epmesh.addon.dns;
 
-import io.epmesh.names.ClusterState;
 import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.base.Waits.HANG_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import io.epmesh.addon.dns.hosts.HostsSelection;
 import io.epmesh.api.config.HostAliases;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.lookup.FakeView;
+import io.epmesh.names.ClusterState;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import io.netty.buffer.ByteBuf;
