@@ -1,5 +1,7 @@
 %% A TCP proxy between a node and its peer, which a test opens and closes. While the proxy is
 %% closed, nothing listens on its port, as on a host whose peer has stopped.
+%%
+%% The proofs of the token hold for one connection only, so the proxy replaces them with its own.
 -module(epmdless_proxy).
 
 -export([new/1, open/1, close/1]).
@@ -38,11 +40,27 @@ accept(Listen, #{to := To} = Proxy) ->
 copy(Near, Far) ->
     receive
         {tcp, Near, Data} ->
-            _ = gen_tcp:send(Far, Data),
+            _ = gen_tcp:send(Far, replace(Data, get(clients_proof))),
             copy(Near, Far);
         {tcp, Far, Data} ->
-            _ = gen_tcp:send(Near, Data),
+            _ = gen_tcp:send(Near, replace(Data, peers_proof(Data, Near, Far))),
             copy(Near, Far);
         {tcp_closed, _} ->
             ok
     end.
+
+replace(Data, undefined) -> Data;
+replace(Data, {Old, New}) -> binary:replace(Data, Old, New).
+
+%% A client waits for the challenge, so that frame arrives by itself.
+peers_proof(<<_:32, 152, _:32, F:16, File:F/binary, N:16, Nonce:N/binary, _/bits>>, Near, Far) ->
+    {ok, Text} = file:read_file(File),
+    Proof = fun(Side, {ok, Client}, {ok, Peer}) ->
+        epmesh_operator:proof(Side, string:trim(Text), Nonce, Client, Peer)
+    end,
+    OfNear = fun(Side) -> Proof(Side, inet:peername(Near), inet:sockname(Near)) end,
+    OfFar = fun(Side) -> Proof(Side, inet:sockname(Far), inet:peername(Far)) end,
+    _ = put(clients_proof, {OfNear($C), OfFar($C)}),
+    {OfFar($P), OfNear($P)};
+peers_proof(_Data, _Near, _Far) ->
+    undefined.

@@ -92,6 +92,9 @@ hold(Prepare, Request, Timeout) ->
                     Failed -> Failed
                 end,
             held(Socket, Result);
+        %% As for a request over the session, which such a peer does not admit either.
+        {error, {busy, _}} ->
+            {error, no_peer};
         Error ->
             Error
     end.

@@ -107,6 +107,17 @@ final class Browser implements AutoCloseable {
         open("http://127.0.0.1:%d/#%s".formatted(peer.httpPort(), view));
     }
 
+    /// Adds a peer's token to the changes of the page that is open, so that it shows no dialog.
+    void authorize(RunningPeer peer) {
+        eval(
+                """
+                window.fetch = new Proxy(fetch, {apply: (real, _, [path, options]) =>
+                  real(path, {...options, headers: {...options?.headers, Authorization: %s}})});
+                0
+                """
+                        .formatted(quote("Bearer " + peer.token())));
+    }
+
     /// Changes to another view of the page that is open, as its links do.
     void go(String view) {
         eval(

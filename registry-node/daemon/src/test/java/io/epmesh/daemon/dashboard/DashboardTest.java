@@ -58,6 +58,7 @@ class DashboardTest extends DashboardFixture {
 
     private static void show(String host, String view) throws Exception {
         browser.load(mesh.peerOf(host), view);
+        browser.authorize(mesh.peerOf(host));
         browser.until("document.querySelector('#strip dl')");
     }
 

@@ -100,8 +100,8 @@ class InteractionTest extends DashboardFixture {
                     "#said li:first-child",
                     token.equals(TOKEN)
                             ? "Cut."
-                            : "Error: not authorized: that is not the token in this"
-                                    + " peer’s operator-file");
+                            : "Error: not authorized: that is not the token in "
+                                    + temp.resolve("operator"));
             assertDialogs(0);
         }
         browser.leave(); // the browser logs the answers 403
@@ -136,6 +136,7 @@ class InteractionTest extends DashboardFixture {
     void slowForm_takesUsualSpellings_andNamesItsFieldsAndValues() {
         browser.size(390, 600);
         chooseSides(mesh.peer(0));
+        browser.authorize(mesh.peer(0));
         focus("#kind");
         browser.type(Keys.END);
         focus("#bandwidth");
@@ -165,6 +166,7 @@ class InteractionTest extends DashboardFixture {
     void slowdownInBothDirections_isShownSo_withItsJitter() throws Exception {
         try (MeshOfThree.Connection _ = mesh.connect("a@h1", "b@h2")) {
             browser.load(mesh.peer(1), "/");
+            browser.authorize(mesh.peer(1));
             browser.eval(
                     """
                     import('/write.js').then(({write}) => write('POST', 'cables/slow',
@@ -254,6 +256,7 @@ class InteractionTest extends DashboardFixture {
     @Test
     void addedMapping_isShownDespiteASearch_andItsEventIsFoundByItsWords() {
         browser.load(mesh.peer(1), "/mappings");
+        browser.authorize(mesh.peer(1));
         browser.awaitText(".bar", "mapping");
         replaceText("#search", "other");
         replaceText("#node", "fresh@h9");

@@ -82,6 +82,7 @@ class MappingsPageTest {
             browser.open("http://127.0.0.1:%d/#/mappings".formatted(peer.httpPort()));
             awaitText(browser, "Warning: this peer has not caught up");
 
+            browser.authorize(peer);
             add(browser, "9001");
             awaitText(browser, "Changes on other hosts may still win.");
 

@@ -67,6 +67,7 @@ public final class Screenshots {
             browser.theme("light");
             browser.open("http://127.0.0.1:%d/".formatted(mesh.peer(0).httpPort()));
             browser.until("document.querySelectorAll('.map .cable').length >= 3");
+            browser.authorize(mesh.peer(0));
             mark(browser, "h1");
             mark(browser, "h3");
             mark(browser, "h3");
