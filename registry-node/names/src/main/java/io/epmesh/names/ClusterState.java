@@ -81,6 +81,8 @@ public record ClusterState(Kind kind, long missing, List<FullName> lacks, String
                 .string(state.cause);
     }
 
+    /// Reads what [#write] has written.
+    ///
     /// @throws MalformedException if the fields are not valid
     public static ClusterState read(FieldReader in) {
         int code = in.u8("kind");

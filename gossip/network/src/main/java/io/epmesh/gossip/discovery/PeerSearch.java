@@ -23,7 +23,6 @@ public final class PeerSearch implements AutoCloseable {
     /// The label under which problems are reported for addresses that no `join` target names.
     private static final String OTHER_PEERS = "peers";
 
-    private final NetworkSettings settings;
     private final AddressBook book;
     private final JoinProblems problems = new JoinProblems();
     private final Seeds seeds;
@@ -46,7 +45,6 @@ public final class PeerSearch implements AutoCloseable {
     }
 
     PeerSearch(NetworkSettings settings, Duration alone, Duration source, LongSupplier nanoTime) {
-        this.settings = settings;
         this.alone = alone;
         this.nanoTime = nanoTime;
         book = new AddressBook(settings.self(), nanoTime, new SplittableRandom());
