@@ -228,9 +228,12 @@ unansweredRequest_isATimeout(_Config) ->
     ?assertEqual({error, nxdomain}, epmesh_epmd:address_please("a", "no.such.host.invalid", inet)).
 
 unansweredWrite_mayHaveHappened(_Config) ->
-    Peer = welcomed(),
+    _Session = welcomed(),
     Self = self(),
     spawn_link(fun() -> Self ! {added, epmesh:add_node('b@h', 8002)} end),
+    Peer = welcomed(),
+    {Challenge, _} = request(Peer, 24),
+    answer(Peer, Challenge, 152, <<0:16, 0:16, 0:16>>),
     _ = request(Peer, 5),
     hang_up(Peer),
     receive

@@ -248,7 +248,9 @@ final class PagesTest {
                 added d@h9 at 192.0.2.1:9001
                 ```
                 """);
-        assertThat(Commands.run(here.shell("epmesh remove-node d@h9")).exit()).isEqualTo(1);
+        String other = "(umask 077; echo 0123456789abcdef >other); EPMESH_OPERATOR_FILE=other ";
+        assertThat(Commands.run(here.shell(other + "epmesh remove-node d@h9")).exit()).isEqualTo(1);
+        Commands.run(here.shell("epmesh remove-node d@h9")).orFail();
     }
 
     /// @param options of each peer

@@ -104,7 +104,7 @@ final class WithoutAPeerTest {
         eventually().until(() -> db.eval("epmesh_name_status:belongs().").equals("true"));
         assertThat(db.logged()).noneMatch(line -> line.contains("does not let this node"));
 
-        output(2, "epmesh add-node db@h3 %s:9101".formatted(hosts.host(3).address()));
+        output(2, "epmesh add-node --member db@h3 %s:9101".formatted(hosts.host(3).address()));
         eventually()
                 .untilAsserted(() ->
                         assertThat(db.logged()).anyMatch(it -> it.contains("leads to port 9101")));

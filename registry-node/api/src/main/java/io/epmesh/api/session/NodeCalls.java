@@ -34,6 +34,8 @@ public final class NodeCalls {
     public static final Call<Report, Nothing> CLUSTER =
             Call.of(43, Rights.READER, Report.CODEC, Codec.EMPTY);
 
+    /// The request of [#CLUSTER].
+    ///
     /// @param node the full name; needed only if the session holds no registration
     /// @param state empty to withdraw the last report
     public record Report(String node, Optional<ClusterState> state) {

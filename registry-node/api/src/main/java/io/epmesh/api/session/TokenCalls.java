@@ -29,6 +29,8 @@ public final class TokenCalls {
     public static final Call<String, Nothing> PROVE =
             Call.of(25, Rights.LOCAL, Codec.text("proof"), Codec.EMPTY);
 
+    /// The answer to [#CHALLENGE].
+    ///
     /// @param file has the token, on the peer's host
     /// @param proof the peer's
     public record Challenge(String file, String nonce, String proof) {}
