@@ -14,7 +14,7 @@
 -export([set_host_addresses/3, host_addresses/2]).
 -export([set_host/2, host/1, set_registration/1, registration/0]).
 -export([set_name_status/1, name_status/0, set_problems/1, problems/0]).
--export([session/0, set_cluster_view/1, cluster_views/0]).
+-export([session/0, set_cluster_view/1, cluster_views/0, set_last_warning/1, last_warning/0]).
 -export([count_resumption/0, resumptions/0, add_subscriber/2, remove_subscriber/1, subscribers/0]).
 
 -type peer() :: #{
@@ -199,6 +199,16 @@ cluster_views() ->
     catch
         error:badarg -> []
     end.
+
+%% The peer's last warning that was logged. Without the table, each process remembers its own.
+
+-spec set_last_warning({Text :: binary(), At :: integer()}) -> ok.
+set_last_warning(Warning) ->
+    _ = put(epmesh_warning, Warning),
+    set_if_started(last_warning, Warning).
+
+-spec last_warning() -> {Text :: binary(), At :: integer()} | undefined.
+last_warning() -> get(last_warning, get(epmesh_warning)).
 
 %% Counts a connection that has resumed after an interruption. Called by epmesh_streams.
 

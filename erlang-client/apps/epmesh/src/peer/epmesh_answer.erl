@@ -5,17 +5,17 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% Logs a peer's warning that its data may be stale. Each process rate-limits repeats of the same
-%% text, since a program may list or write in a loop.
+%% Logs a peer's warning that its data may be stale. Repeats of the same text are rate-limited,
+%% since a program may list or write in a loop.
 -spec warn(binary()) -> ok.
 warn(Text) ->
     Now = erlang:monotonic_time(millisecond),
     Pause = ms(repeat_warning),
-    case get(epmesh_warning) of
+    case epmesh_shared_state:last_warning() of
         {Text, At} when Now - At < Pause ->
             ok;
         _ ->
-            put(epmesh_warning, {binary:copy(Text), Now}),
+            ok = epmesh_shared_state:set_last_warning({binary:copy(Text), Now}),
             logger:warning("epmesh: ~ts", [Text])
     end.
 
