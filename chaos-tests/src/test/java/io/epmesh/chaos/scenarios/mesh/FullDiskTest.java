@@ -84,6 +84,7 @@ final class FullDiskTest {
                 "inetrc-forward",
                 "certificates",
                 "mappings",
+                "peers",
                 "registrations");
         checkCommandsSaySo();
         assertThat(host.get("/metrics"))

@@ -191,7 +191,7 @@ final class JoinDatabaseTest {
     void password_withoutSslmode_isSentOnlyOverVerifiedTls() throws Exception {
         assumeTrue(host.run("sh", "-c", "command -v openssl").exit() == 0, "openssl is missing");
         Peer peer = startWith(database.url());
-        awaitLog(peer, "The server does not support SSL");
+        awaitLog(peer, "the password is sent only over verified TLS");
         assertThat(peer.log()).contains("sslrootcert", "sslmode=disable");
         peer.kill();
 

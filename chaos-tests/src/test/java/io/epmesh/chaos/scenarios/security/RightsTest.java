@@ -264,7 +264,11 @@ final class RightsTest {
 
     private static void connectToService() throws Exception {
         ServerSocket node = hosts.host(2).call(() -> keep(new ServerSocket(5007)));
-        hosts.host(2).call(() -> List.of(registered("app", 5007), registered("web", HTTP_PORT)));
+        hosts.host(2).call(() -> keep(new ServerSocket(5009)));
+        hosts.host(2).call(() -> List.of(registered("app", 5007), registered("web", 5009)));
+        hosts.host(2).call(() -> registered("onloopback", HTTP_PORT));
+        assertThatThrownBy(() -> forward(h2, "onloopback@h2"))
+                .hasMessageContaining("cannot connect");
         keep(RawCable.join(forward(h2, "app@h2"), node));
         assertIsReset(forward(h2, "web@h2"), GET);
     }
