@@ -107,7 +107,7 @@ final class DrainTest {
                     List.of(
                             hosts.start(1, "shop", "", ""),
                             hosts.start(2, "shop", SHOP, MODULE),
-                            hosts.start(4, "shop", SHOP, MODULE));
+                            hosts.start(4, "shop2", SHOP, MODULE));
             for (ErlangNode other : others) {
                 eventually().until(() -> other.eval("length(nodes()).").equals("3"));
                 other.eval("global:sync(), " + RECORD);

@@ -73,12 +73,13 @@ final class PreviousReleaseTest {
             startNodes(h1, h2);
 
             for (Build build : Build.values()) {
-                Build other = build == Build.CURRENT ? Build.PREVIOUS : Build.CURRENT;
-                use(new Operator(build, h2), new Operator(other, h1));
+                use(new Operator(build, h2), new Operator(Build.PREVIOUS, h1));
             }
             use(new Operator(Build.PREVIOUS, h1), new Operator(Build.CURRENT, h2));
             // COMPAT(0.10.0): its peer accepts only the token itself, which is no longer sent.
             assertThat(h1.epmesh("fix", "--all").err()).contains("Upgrade the peer");
+            assertThat(new Operator(Build.CURRENT, h1).json("mappings").findValuesAsString("node"))
+                    .hasSize(2);
             assertThat(cables.getFirst().caller().eval("epmesh:fix_cables().")).contains("version");
             for (Cable cable : cables.subList(1, cables.size())) {
                 useClient(cable.caller(), h1, h2);

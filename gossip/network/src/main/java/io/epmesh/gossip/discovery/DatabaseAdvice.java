@@ -44,8 +44,9 @@ public final class DatabaseAdvice {
             return "correct the URL; a % in a value must be written as %25";
         }
         if (TLS.matcher(message).find() && !message.contains("pg_hba.conf")) {
-            return "check sslmode and sslrootcert in the URL, and the database's certificate. By default,"
-                    + " the password is sent only over verified TLS; sslmode=disable sends it without";
+            return "check sslmode and sslrootcert in the URL, and the database's certificate."
+                    + " By default, the password is sent only over verified TLS;"
+                    + " sslmode=disable sends it without";
         }
         return GENERAL;
     }

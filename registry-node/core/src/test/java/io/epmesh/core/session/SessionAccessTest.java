@@ -21,8 +21,9 @@ class SessionAccessTest extends SessionFixture {
                 read(),
                 0,
                 ErrorCode.NOT_ALLOWED,
-                "192.0.2.1 may not read the mesh. Ask on the peer's host, map a node of this address with"
-                        + " 'epmesh add-node --member', or add the address to the peer's mesh-read-allow. Keep its other items, by default"
+                "192.0.2.1 may not read the mesh. Ask on the peer's host, map a node of this"
+                        + " address with 'epmesh add-node --member', or add the address to the"
+                        + " peer's mesh-read-allow. Keep its other items, by default"
                         + " peers,mapped.");
         assertThat(channel.isOpen()).isFalse();
         assertThat(sessions.open()).isZero();
