@@ -151,7 +151,7 @@ final class SplitTest {
 
             for (int i = 0; i < 40; i++) {
                 ErlangNode old = nodes.get(i);
-                old.eval("init:stop().");
+                hosts.host(1 + i % 3).signal("TERM", old.process());
                 old.process().waitFor();
                 String name = i % 2 == 0 ? old.name() : "shop_next" + i;
                 hosts.launch(1 + i % 3, name, SHOP, MODULE).awaitStart();
