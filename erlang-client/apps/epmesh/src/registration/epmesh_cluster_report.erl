@@ -20,8 +20,11 @@ send(Sent) ->
     case {Report, Sent} of
         {_, {Report, Outcome}} -> {Outcome, Sent};
         {{_, none}, none} -> {ok, Sent};
-        {{_, State}, _} -> sent(ask(State), Report)
+        _ -> send_unless_tool(epmesh_situation:is_tool(), Report)
     end.
+
+send_unless_tool(true, Report) -> {ok, {Report, ok}};
+send_unless_tool(false, {_Session, State} = Report) -> sent(ask(State), Report).
 
 ask(State) ->
     case epmesh_session:request({cluster, epmesh_self:name(), State}, ms(request)) of
@@ -43,7 +46,7 @@ warn(Text) ->
     logger:warning("epmesh: other nodes do not learn that this node is drained: ~ts", [Text]).
 
 state() ->
-    case is_alive() andalso not epmesh_situation:is_tool() of
+    case is_alive() of
         true -> state(epmesh_drained:is_drained());
         false -> none
     end.
