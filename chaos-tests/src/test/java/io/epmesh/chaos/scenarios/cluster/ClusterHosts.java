@@ -31,8 +31,10 @@ final class ClusterHosts implements AutoCloseable {
 
     void startPeers() throws IOException {
         Workplace.of(host(1)).installClient();
-        String first = "gossip-address = %s\nregister-allow = %s";
-        peers.add(Peer.start(host(1), first.formatted(host(1).address(), host(4).address())));
+        String first =
+                "gossip-address = %s\nregister-allow = %s"
+                        .formatted(host(1).address(), host(4).address());
+        peers.add(Peer.start(host(1), first));
         peers.add(Peer.joining(host(2), host(1)));
         peers.add(Peer.joining(host(3), host(1)));
         peers.forEach(Peer::awaitHttp);
@@ -63,8 +65,9 @@ final class ClusterHosts implements AutoCloseable {
 
     /// Starts `shop` on h5, as a member.
     ErlangNode startMember(String flags) throws Exception {
-        String mapping = "{\"host\":\"%s\",\"port\":9100,\"member\":true}";
-        host(1).put("mappings/shop@h5", mapping.formatted(host(5).address()));
+        String mapping =
+                "{\"host\":\"%s\",\"port\":9100,\"member\":true}".formatted(host(5).address());
+        host(1).put("mappings/shop@h5", mapping);
         return start(5, "shop", SHOP, MODULE + port(9100) + flags);
     }
 

@@ -170,7 +170,8 @@ final class SplitTest {
 
     private static void reject(ClusterHosts hosts, int at, int from, int port) {
         String rule =
-                "iptables -w -I INPUT -s %s -p tcp --dport %d -j REJECT --reject-with tcp-reset";
-        hosts.host(at).run(rule.formatted(hosts.host(from).address(), port).split(" ")).orFail();
+                "iptables -w -I INPUT -s %s -p tcp --dport %d -j REJECT --reject-with tcp-reset"
+                        .formatted(hosts.host(from).address(), port);
+        hosts.host(at).run(rule.split(" ")).orFail();
     }
 }
