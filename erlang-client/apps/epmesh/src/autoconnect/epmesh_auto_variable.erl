@@ -14,22 +14,11 @@ is_on() ->
     applies() andalso variable() =/= "false".
 
 variable() ->
-    string:trim(os:getenv("EPMESH_AUTO_CONNECT", os:getenv(claimed(), ""))).
+    string:trim(epmesh_private_variable:value("EPMESH_AUTO_CONNECT")).
 
-%% Renames the variable, so that nodes started by this one (as with peer:start) do not inherit it.
-%% The value stays in the environment, since nothing else survives init:restart.
 -spec claim() -> true.
 claim() ->
-    case os:getenv("EPMESH_AUTO_CONNECT") of
-        false ->
-            true;
-        Value ->
-            true = os:putenv(claimed(), Value),
-            os:unsetenv("EPMESH_AUTO_CONNECT")
-    end.
-
-claimed() ->
-    "_EPMESH_AUTO_CONNECT_" ++ os:getpid().
+    epmesh_private_variable:claim("EPMESH_AUTO_CONNECT").
 
 %% Whether EPMESH_AUTO_CONNECT ignores this node because it has a loopback name, such as
 %% app@127.0.0.1, and this VM is in a container. Such names are not shared between hosts, so no peer

@@ -1,4 +1,4 @@
-%% Takes this node out of its cluster, and back in. Runs in the caller's process.
+%% Takes this node out of its cluster, and back in.
 -module(epmesh_drain).
 
 -export([drain/0, undrain/0]).
@@ -68,7 +68,7 @@ leave(Others) ->
         %% With disconnect_node/1 alone, global would see a partition, and separate the others.
         _ = [apply(global, disconnect, []) || erlang:function_exported(global, disconnect, 0)],
         lists:foreach(fun erlang:disconnect_node/1, nodes()),
-        timer:sleep(ms(parting))
+        timer:sleep(ms(drain))
     after
         [erlang:set_cookie(node(), Cookie) || is_alive(), erlang:get_cookie() =:= Temporary]
     end.

@@ -4,13 +4,13 @@
 
 -export([new/0, next/3, view/1, connected/2, lacks/2]).
 
--export_type([split/0, view/0, wanted/0]).
+-export_type([split/0, view/0, missing/0]).
 
 -import(epmesh_times, [ms/1, now_ms/0]).
 
 -type view() :: none | whole | alone | {split, [{Node :: binary(), Cause :: atom()}, ...]}.
 %% A node that should be connected and is not, with the cause or `unknown`.
--type wanted() :: {Node :: binary(), Cause :: atom()}.
+-type missing() :: {Node :: binary(), Cause :: atom()}.
 -opaque split() :: {view(), #{Node :: binary() => MissingSince :: integer()}}.
 
 -spec new() -> split().
@@ -27,7 +27,7 @@ lacks(_Node, _Split) -> false.
 -spec connected(Node :: binary(), split()) -> split().
 connected(Node, {View, Since}) -> {View, maps:remove(Node, Since)}.
 
--spec next([wanted()], AnyMatches :: boolean(), split()) -> split().
+-spec next([missing()], AnyMatches :: boolean(), split()) -> split().
 next(Missing, AnyMatches, {Before, Known}) ->
     Now = now_ms(),
     Since = maps:from_list([{Node, maps:get(Node, Known, Now)} || {Node, _} <- Missing]),

@@ -15,14 +15,10 @@ is_drained() ->
 set(IsDrained) ->
     persistent_term:put(?MODULE, IsDrained).
 
-%% Renames the variable, so that nodes started by this one do not inherit it, and leave this node.
--spec claim() -> ok.
+%% A node that inherited the variable would disconnect from this one.
+-spec claim() -> true.
 claim() ->
-    Move = fun(Value) -> os:putenv(claimed(), Value) andalso os:unsetenv("EPMESH_DRAINED") end,
-    lists:foreach(Move, [os:getenv("EPMESH_DRAINED")] -- [false]).
-
-claimed() ->
-    "_EPMESH_DRAINED_" ++ os:getpid().
+    epmesh_private_variable:claim("EPMESH_DRAINED").
 
 %% Logs an invalid setting. It counts as true, because its author did not want the default.
 -spec check_setting() -> ok.
@@ -39,7 +35,7 @@ check_setting() ->
     end.
 
 setting() ->
-    case os:getenv("EPMESH_DRAINED", os:getenv(claimed(), "")) of
+    case epmesh_private_variable:value("EPMESH_DRAINED") of
         "" -> application:get_env(epmesh, drained, false);
         "true" -> true;
         "false" -> false;

@@ -50,7 +50,7 @@ report_cluster() ->
     epmesh_restarter:call(?MODULE, report_cluster, {error, no_peer}).
 
 init([]) ->
-    ok = epmesh_drained:claim(),
+    true = epmesh_drained:claim(),
     _ = erlang:send_after(ms(name_check), self(), check),
     _ = erlang:send_after(ms(connect_again), self(), check_conflict),
     {ok, {booting, none}}.

@@ -66,7 +66,7 @@ final class DrainTest {
             ErlangNode shell = hosts.start(2, "shell", "", MODULE + " -hidden");
             assertThat(shell.eval("rpc:call(shop@h3, erlang, nodes, []).")).isEqualTo("[]");
             for (ErlangNode other : others) {
-                assertThat(other.eval("length(nodes()).")).isEqualTo("2");
+                assertThat(other.eval(SEEN)).isEqualTo("[{nodedown,shop@h3}]");
             }
 
             assertThat(shell.eval("rpc:call(shop@h3, epmesh, undrain, []).")).isEqualTo("ok");
@@ -76,8 +76,7 @@ final class DrainTest {
                             + " mnesia:dirty_read(rows, meanwhile).";
             assertThat(node.eval(read)).isEqualTo("[{rows,meanwhile,1}]");
             for (ErlangNode other : others) {
-                assertThat(other.eval(SEEN))
-                        .matches("\\[(\\{nodedown,shop@h3},\\{nodeup,shop@h3},?)+]");
+                assertThat(other.eval(SEEN)).isEqualTo("[{nodedown,shop@h3},{nodeup,shop@h3}]");
             }
         }
     }
