@@ -68,7 +68,7 @@ leave(Others) ->
         %% With disconnect_node/1 alone, global would see a partition, and separate the others.
         _ = [apply(global, disconnect, []) || erlang:function_exported(global, disconnect, 0)],
         lists:foreach(fun erlang:disconnect_node/1, nodes()),
-        timer:sleep(ms(drain))
+        timer:sleep(ms(refuse_connections))
     after
         [erlang:set_cookie(node(), Cookie) || is_alive(), erlang:get_cookie() =:= Temporary]
     end.

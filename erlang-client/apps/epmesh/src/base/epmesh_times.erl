@@ -236,7 +236,7 @@ default(connect_again) -> {pause, 10000};
 %% How long a connection must be missing before a node reports a split.
 default(split) -> {pause, 10000};
 %% How long a node that drains refuses all new connections.
-default(drain) -> {pause, 2000};
+default(refuse_connections) -> {pause, 2000};
 %% The backoff after a refused connection, which both nodes log. It doubles from first to last.
 default(first_refused) -> {pause, 5000};
 default(last_refused) -> {pause, 300000};
