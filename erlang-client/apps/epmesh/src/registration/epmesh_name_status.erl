@@ -141,7 +141,7 @@ holds_name(Status) -> Status =:= member.
 next_status(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
     %% Ask the peer directly, because the cached names may date from before the outage.
     IsInformed = epmesh_session:has_joined() orelse now_ms() - Since >= ms(doubt),
-    case request_if(IsInformed, {lookup, Node}, ms(name_check)) of
+    case request_if(IsInformed, {lookup, Node}, ms(ask)) of
         {ok, {_, _, Record}} -> by_winner({ok, epmesh_entry_codec:node_info(Record)}, Peer, Before);
         {ok, undefined} -> without_winner(Node, Before);
         _ -> Before
@@ -163,7 +163,7 @@ next_status(_, _, _, Before) -> without_peer(epmesh_situation:relay() =:= requir
 %% Lookups do not return a registered node if its name belongs to another host. The peer lists it as
 %% conflicting then, though only a moment after it has registered.
 without_winner(Node, Before) ->
-    case epmesh_session:request({names_here, Node}, ms(name_check)) of
+    case epmesh_session:request({names_here, Node}, ms(ask)) of
         {ok, Records} ->
             case [epmesh_entry_codec:node_info(It) || {Name, _, It} <- Records, Name =:= Node] of
                 [#{conflicting := true} | _] -> {lost, now_ms()};

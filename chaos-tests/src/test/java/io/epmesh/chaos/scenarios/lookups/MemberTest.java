@@ -414,12 +414,15 @@ final class MemberTest {
         Peer second = Peer.start(h2, "join = " + h1.address() + allowed);
         List.of(first, second).forEach(Peer::awaitHttp);
         ErlangNode db = node(h3, h1.address() + "," + h2.address(), "db", FIXED_PORT);
+        db.eval("application:set_env(epmesh, times, [{ask, %d}]).".formatted(HANG_MILLIS));
         awaitOnlyEntry(db, h1, h2);
 
         first.stop();
         awaitOnlyEntry(db, h2, h2);
         first.restart();
         awaitOnlyEntry(db, h2, h1);
+        // After an outage, a node believes only a peer that has joined.
+        eventually().until(() -> h1.api("status").path("joined").asBoolean());
         second.stop();
         awaitOnlyEntry(db, h1, h1);
 
