@@ -42,6 +42,17 @@ resolver() ->
 %% release calls it.
 -spec load_whole() -> ok | {error, [{module(), term()}]}.
 load_whole() ->
+    %% A Mix release's rpc, pid or stop is no node that keeps running, and needs half of them.
+    IsCommand = lists:member("--rpc-eval", init:get_plain_arguments()) andalso not keeps_running(),
+    case IsCommand andalso code:get_mode() =:= interactive of
+        true -> ok;
+        false -> load_all()
+    end.
+
+keeps_running() ->
+    [It || It <- init:get_plain_arguments(), It =:= "--no-halt" orelse It =:= "+iex"] =/= [].
+
+load_all() ->
     Files = [File || Module <- [?MODULE, epmdless_sharing], [_ | _] = File <- [code:which(Module)]],
     Modules = [
         list_to_atom(Name)

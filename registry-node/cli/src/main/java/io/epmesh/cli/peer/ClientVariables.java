@@ -30,7 +30,35 @@ final class ClientVariables {
 
     private static final Pattern MODULE = Pattern.compile("(?<!\\S)-epmd_module\\s+(\\S+)\\s*");
 
+    /// In their default embedded mode, Mix and rebar3 releases would not load the client's modules.
+    private static final List<String> MODES = List.of("RELEASE_MODE", "CODE_LOADING_MODE");
+
+    private static final String SCRIPT =
+            """
+            # Sets the variables of "epmesh env --client" without starting Java. Source this file
+            # with epmesh_erlang set to its directory.
+            case " ${ERL_AFLAGS-} " in
+            *" %1$s "*) ;;
+            *) export ERL_AFLAGS="-pa ${epmesh_erlang:?}/epmesh/ebin %1$s %2$s${ERL_AFLAGS:+ $ERL_AFLAGS}" ;;
+            esac
+            export %3$s=interactive
+            # The peer writes this file at its first start. The client works without it.
+            epmesh_inetrc=${EPMESH_DATA_DIR:-/var/lib/epmesh}/inetrc
+            if [ -z "${ERL_INETRC-}" ] && [ -r "$epmesh_inetrc" ]; then
+                export ERL_INETRC="$epmesh_inetrc"
+            fi
+            """;
+
     private ClientVariables() {}
+
+    /// Prints the package's `lib/erlang/env.sh`, for `bin/package`.
+    static void main() {
+        IO.print(script());
+    }
+
+    static String script() {
+        return SCRIPT.formatted(SWITCHES, PRELOAD, String.join("=interactive ", MODES));
+    }
 
     /// @param environment the variables that are set now
     /// @throws IOException says why nodes cannot load the client, and what to do
@@ -63,10 +91,7 @@ final class ClientVariables {
                 variables.put(variable, rest);
             }
         }
-        // In their default embedded mode, Mix and rebar3 releases would not load the client's
-        // modules.
-        variables.put("RELEASE_MODE", "interactive");
-        variables.put("CODE_LOADING_MODE", "interactive");
+        MODES.forEach(it -> variables.put(it, "interactive"));
         return variables;
     }
 

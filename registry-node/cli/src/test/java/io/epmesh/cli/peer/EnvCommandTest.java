@@ -79,6 +79,34 @@ class EnvCommandTest {
                 .contains("{hosts_file, \"%s/hosts\"}".formatted(mounted));
     }
 
+    /// A node's children inherit its variables, so a release may source the script twice.
+    @Test
+    void clientScript_sourcedTwice_setsWhatTheCommandPrints(@TempDir Path home) throws Exception {
+        Files.createFile(
+                Files.createDirectories(home.resolve("epmesh/ebin")).resolve("epmesh.app"));
+        Files.writeString(home.resolve("env.sh"), ClientVariables.script());
+        Path inetrc = Files.createFile(home.resolve("inetrc"));
+        System.setProperty(ClientVariables.PROPERTY, "" + home);
+        try {
+            assertThat(env(home, Map.of("ERL_AFLAGS", "+S 1", "EPMESH_DNS", "off"), "--client"))
+                    .isZero();
+        } finally {
+            System.clearProperty(ClientVariables.PROPERTY);
+        }
+
+        var shell =
+                new ProcessBuilder(
+                        "sh", "-euc", "epmesh_erlang=$0; . $0/env.sh; . $0/env.sh; env", "" + home);
+        shell.environment().putAll(Map.of("ERL_AFLAGS", "+S 1", "EPMESH_DATA_DIR", "" + home));
+        List<String> variables = shell.start().inputReader().readAllLines();
+
+        assertThat(variables).contains("ERL_INETRC=" + inetrc);
+        Map<String, String> ofCommand = exported();
+        for (String name : List.of("ERL_AFLAGS", "RELEASE_MODE", "CODE_LOADING_MODE")) {
+            assertThat(variables).contains(name + "=" + ofCommand.get(name));
+        }
+    }
+
     @Test
     void client_keepsTheUsersFlags_andAddsItsOwnOnce(@TempDir Path home) throws Exception {
         Path erlang = home.resolve("my lib");
