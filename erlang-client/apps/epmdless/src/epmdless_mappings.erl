@@ -101,7 +101,7 @@ list_with_own() ->
             end,
             with_own(Mappings, lists:filter(Lacks, listable()));
         {error, _} ->
-            Known = [Entry || #{source := mapping} = Entry <- epmesh_names:all()],
+            Known = [Entry || #{source := mapping} = Entry <- epmesh_names:entries([<<"*">>])],
             with_own(Known, listable())
     end.
 

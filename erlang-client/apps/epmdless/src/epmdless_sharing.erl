@@ -69,7 +69,7 @@ with_peer(Ask) ->
     end.
 
 init([]) ->
-    {ok, _} = epmesh:subscribe(),
+    {ok, _} = epmesh_session:follow([<<"*">>]),
     {ok, schedule(#state{})}.
 
 handle_call({change, Node, To}, _From, State) ->
@@ -92,7 +92,7 @@ handle_info({timeout, Timer, retry}, #state{timer = Timer, needs_sync = NeedsSyn
     SyncFailed = MustCompare andalso not compare(Snapshot),
     lists:foreach(fun({Node, Reason}) -> log(Node, Reason) end, Failures),
     ok = epmdless_history:keep_only(marks()),
-    Next = State#state{needs_sync = SyncFailed orelse is_unwatched(), poll_ms = poll_ms(Snapshot)},
+    Next = State#state{needs_sync = SyncFailed, poll_ms = poll_ms(Snapshot)},
     {noreply, schedule(Next#state{timer = undefined})};
 handle_info(_, State) ->
     %% Ignore the message of a cancelled timer.
@@ -112,11 +112,6 @@ confirms(Event, #{source := mapping, address := Address, port := Port}, Change) 
     end;
 confirms(_Event, _Entry, _Change) ->
     false.
-
-%% Whether this node's mappings need polling: a very large mesh sends no events for most names.
-is_unwatched() ->
-    maps:get(watch, epmesh_session:info(), none) =:= on_demand andalso
-        epmdless_changes:all() =/= [].
 
 %% Schedules the next retry or poll. No event reports that a peer has joined, so a node with shared
 %% mappings keeps polling the list of peers.

@@ -98,7 +98,7 @@ list_nodes() ->
 %% @doc All names of the mesh.
 -spec names() -> [entry()] | {error, reason()}.
 names() ->
-    epmesh_directory:names().
+    epmesh_directory:names([<<"*">>]).
 
 %% @doc Looks up a node.
 -spec lookup(name()) -> {ok, entry()} | {error, not_found | reason()}.
@@ -109,7 +109,7 @@ lookup(Node) ->
 %% after this to miss nothing.
 -spec subscribe() -> {ok, reference()} | {error, no_peer}.
 subscribe() ->
-    epmesh_session:subscribe(self()).
+    epmesh_session:subscribe([<<"*">>]).
 
 %% @doc Ends a subscription. No more events arrive after it returns.
 -spec unsubscribe(reference()) -> ok.

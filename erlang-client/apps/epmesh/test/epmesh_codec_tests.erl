@@ -36,7 +36,7 @@ requests() ->
         {"remove-late", {remove_late, <<"b@h2">>, 16#010203040506}},
         {"ping", ping},
         {"report", {cluster, <<"a@h1">>, {split, 9, [<<"b@h2">>], <<"refused">>}}},
-        {"watch", {watch, undefined, undefined}},
+        {"watch", {watch, <<"*">>, undefined}},
         {"watch-resume", {watch, <<"rabbit*@*">>, ?VERSION}},
         {"unwatch", {unwatch, ?ANSWERED}},
         {"cut", {cut, ?SIDES, false, stall, 600000}},
@@ -134,7 +134,8 @@ welcome_isRead_test() ->
             software => <<"0.1.0">>,
             ask_for_routes => false,
             through_peer => false,
-            standalone => false
+            standalone => false,
+            large_mesh => false
         }},
         decoded("welcome")
     ).

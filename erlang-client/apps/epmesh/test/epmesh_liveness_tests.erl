@@ -38,7 +38,7 @@ older_entry() ->
 
 interrupted_watch() ->
     cache(?GENERATION),
-    ok = epmesh_watch:interrupted(),
+    _ = epmesh_watch:closed(epmesh_watch:new()),
     ?assertMatch({_, 1}, check()).
 
 no_entry() ->

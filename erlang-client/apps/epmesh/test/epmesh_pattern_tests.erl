@@ -17,13 +17,26 @@ matches_test_() ->
             {<<"räbbit@h1"/utf8>>, <<"r?bbit@*">>, true},
             {<<"web@h1">>, ["app@*", <<"web@*">>], true},
             {<<"app_admin@h1">>, "app@*", false},
+            {<<"aab@h1">>, <<"*ab@*1">>, true},
+            {<<(binary:copy(<<"a">>, 250))/binary, "@h">>, binary:copy(<<"*a">>, 200), false},
             {<<"app@h1">>, [], false}
         ]
     ].
 
-compile_notText_error_test_() ->
-    [?_assertEqual(error, epmesh_pattern:compile(Bad)) || Bad <- [nil, 7, ["a", b], <<255>>]].
+parse_notText_error_test_() ->
+    [?_assertEqual(error, epmesh_pattern:parse(Bad)) || Bad <- [nil, 7, ["a", b], <<255>>]].
+
+on_any_host_test_() ->
+    [
+        ?_assertEqual(Expected, epmesh_pattern:on_any_host(Patterns))
+     || {Patterns, Expected} <- [
+            {[<<"shop@h1">>, <<"shop@*.example.com">>], [<<"shop@*">>]},
+            {[<<"*_web@h?">>], [<<"*_web@*">>]},
+            {[<<"shop*h1">>], [<<"shop*@*">>]},
+            {[<<"shop?h1">>], [<<"shop*@*">>]}
+        ]
+    ].
 
 matches(Node, Given) ->
-    {ok, Patterns} = epmesh_pattern:compile(Given),
+    {ok, Patterns} = epmesh_pattern:parse(Given),
     epmesh_pattern:matches(Node, Patterns).

@@ -75,7 +75,7 @@ leave_out(Server, Node) -> epmesh_restarter:call(Server, {leave_out, Node}, ok).
 %% Starts under an epmesh_restarter.
 -spec start_supervised(Patterns :: term(), epmesh_dial:dialler()) -> {ok, pid()} | {error, term()}.
 start_supervised(Given, Dialler) ->
-    case epmesh_pattern:compile(Given) of
+    case epmesh_pattern:parse(Given) of
         {ok, Patterns} ->
             epmesh_restarter:start_link(?MODULE, [Patterns, Dialler]);
         error ->
@@ -157,11 +157,11 @@ terminate(Reason, _State) ->
 
 await_peer(#state{wait = Wait} = Before) ->
     State = subscribe(Before),
-    case epmesh_wait:names(Wait) of
+    case epmesh_wait:names(watched(State), Wait) of
         {peer, Listed} ->
             begin_attempts(listed(with_other_peers(Listed, State), State));
         {others, Listed} ->
-            begin_attempts(listed(epmesh_other_peers:add_names(Listed), State));
+            begin_attempts(listed(epmesh_other_peers:add_names(watched(State), Listed), State));
         {waiting, Obstacle} ->
             case epmesh_wait:has_run_out(Wait) of
                 true ->
@@ -241,7 +241,7 @@ is_connected(#target{entry = Entry, names = Names}, Connected) ->
 %% What keeps a node without a connection from knowing that it is the first. The names are listed
 %% again, because those of a host that has just returned may not have arrived here.
 missing(State) ->
-    case unreached(State) =:= [] andalso epmesh_wait:names_of_all_hosts() of
+    case unreached(State) =:= [] andalso epmesh_wait:names_of_all_hosts(watched(State)) of
         false -> {{connection, unreached(State)}, State};
         {waiting, Obstacle} -> {Obstacle, State};
         {peer, Entries} ->
@@ -267,7 +267,7 @@ run(#state{awaiting = Awaiting} = State) ->
 
 refresh(Before) ->
     State = subscribe(Before),
-    case epmesh_directory:names() of
+    case epmesh_directory:names(watched(State)) of
         {error, _} -> State;
         Listed -> listed(with_other_peers(keep_drained(Listed, State), State), State)
     end.
@@ -285,8 +285,11 @@ keep_drained(Entries, #state{targets = Targets}) ->
     ].
 
 subscribe(#state{subscribed = Subscribed} = State) ->
-    Now = Subscribed orelse epmesh_session:subscribe(self()) =/= {error, no_peer},
+    Now = Subscribed orelse epmesh_session:follow(watched(State)) =/= {error, no_peer},
     State#state{subscribed = Now}.
+
+%% An entry's host part may only be assumed, and then differ from the one that the patterns match.
+watched(#state{patterns = Patterns}) -> epmesh_pattern:on_any_host(Patterns).
 
 listed(Entries, #state{search = Search} = State) ->
     State#state{
@@ -300,7 +303,7 @@ with_other_peers(Listed, #state{phase = Phase} = State) ->
     Others = [It || #{node := Node, state := up} = It <- Listed, Node =/= Own],
     case Phase =:= peer andalso map_size(targets(Others, now_ms(), State)) > 0 of
         true -> Listed;
-        false -> epmesh_other_peers:add_names(Listed)
+        false -> epmesh_other_peers:add_names(watched(State), Listed)
     end.
 
 %% Only names that match the patterns are converted to atoms, to protect the atom table.

@@ -122,18 +122,17 @@ by_pattern(#search{has_matched = true}) ->
     [];
 by_pattern(#search{patterns = Patterns}) ->
     Own = epmesh_self:name(),
-    Texts = epmesh_pattern:texts(Patterns),
     [Short | _] = binary:split(Own, <<"@">>),
     [
         problem(
             pattern,
-            [Own, " finds no node to connect to: ", unmatched(Texts)],
+            [Own, " finds no node to connect to: ", unmatched(Patterns)],
             [
                 ["Unless those nodes start later, correct the pattern, for example to ", Short],
                 "@*. 'epmesh names' lists the names."
             ]
         )
-     || Texts =/= [] orelse epmesh_auto_variable:applies(),
+     || Patterns =/= [] orelse epmesh_auto_variable:applies(),
         not epmesh_pattern:matches(Own, Patterns),
         epmesh_session:has_joined()
     ].

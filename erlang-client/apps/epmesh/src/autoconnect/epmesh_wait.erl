@@ -6,8 +6,8 @@
 %% whether other nodes run.
 -module(epmesh_wait).
 
--export([start/0, longest_ms/0, is_set/1, wanted/1, has_run_out/1, names/1, names_of_all_hosts/0]).
--export([retry_session/0, report/2]).
+-export([start/0, longest_ms/0, is_set/1, wanted/1, has_run_out/1]).
+-export([names/2, names_of_all_hosts/1, retry_session/0, report/2]).
 
 -export_type([wait/0, obstacle/0]).
 
@@ -90,29 +90,31 @@ given(Variable, Key) ->
 seconds(_Setting, N) when is_integer(N), N >= 0, N =< ?MAX_SECONDS -> {set, N};
 seconds(Setting, Given) -> {{invalid, Setting, Given}, ?DEFAULT_SECONDS}.
 
-%% The entries of the mesh, once the node may rely on them. The source is `peer` if the session's
+%% The matching entries, once the node may rely on them. The source is `peer` if the session's
 %% peer vouches for them, and `others` if they must be completed by the other listed peers.
--spec names(wait()) -> {peer | others, [epmesh:entry()]} | {waiting, obstacle()}.
-names({Kind, _Seconds, _Deadline, _Nodes}) ->
+-spec names(epmesh_pattern:patterns(), wait()) ->
+    {peer | others, [epmesh:entry()]} | {waiting, obstacle()}.
+names(Patterns, {Kind, _Seconds, _Deadline, _Nodes}) ->
     case ask_peer(Kind) of
         {ok, {_, true}} ->
-            list(peer);
+            list(peer, Patterns);
         {ok, {_, false}} ->
             case Kind =:= set andalso epmesh_other_peers:any_knows_mesh() of
-                true -> list(others);
+                true -> list(others, Patterns);
                 false -> {waiting, other_peers}
             end;
         {error, Reason} ->
             {waiting, {no_answer, Reason}}
     end.
 
-%% The entries of the mesh, unless a host's peer does not answer, and so its nodes are unknown.
--spec names_of_all_hosts() -> {peer, [epmesh:entry()]} | {waiting, obstacle()}.
-names_of_all_hosts() ->
+%% The matching entries, unless a host's peer does not answer, and so its nodes are unknown.
+-spec names_of_all_hosts(epmesh_pattern:patterns()) ->
+    {peer, [epmesh:entry()]} | {waiting, obstacle()}.
+names_of_all_hosts(Patterns) ->
     case epmesh_session:request(peers, ms(request)) of
         {ok, Peers} ->
             case [Host || #{state := orphaned, hosts := [Host | _]} <- Peers] of
-                [] -> list(peer);
+                [] -> list(peer, Patterns);
                 Hosts -> {waiting, {hosts, Hosts}}
             end;
         {error, Reason} ->
@@ -129,8 +131,8 @@ ask_peer(set) ->
     end.
 
 %% Bypasses the cache, which may not have the names that the peer has just received.
-list(Source) ->
-    case epmesh_name_status:belongs() andalso epmesh_directory:names_at_peer() of
+list(Source, Patterns) ->
+    case epmesh_name_status:belongs() andalso epmesh_directory:names_at_peer(Patterns) of
         false -> {waiting, own_name};
         {error, Reason} -> {waiting, {no_answer, Reason}};
         Entries -> {Source, Entries}

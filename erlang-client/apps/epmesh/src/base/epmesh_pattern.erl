@@ -1,41 +1,53 @@
 %% Patterns of full node names: * is any characters, ? is one.
 -module(epmesh_pattern).
 
--export([compile/1, matches/2, texts/1]).
+-export([parse/1, matches/2, on_any_host/1]).
 
 -export_type([patterns/0]).
 
-%% Each pattern with its compiled regular expression. Older OTP releases do not export re:mp().
--opaque patterns() :: [{binary(), tuple()}].
+-type patterns() :: [binary()].
 
 %% Takes a string or a binary, or a list of these.
--spec compile(term()) -> {ok, patterns()} | error.
-compile([Char | _] = One) when is_integer(Char) ->
-    compile([One]);
-compile(One) when is_binary(One) ->
-    compile([One]);
-compile(Several) when is_list(Several) ->
+-spec parse(term()) -> {ok, patterns()} | error.
+parse([Char | _] = One) when is_integer(Char) ->
+    parse([One]);
+parse(One) when is_binary(One) ->
+    parse([One]);
+parse(Several) when is_list(Several) ->
     try
-        {ok, [expression(unicode:characters_to_binary(Pattern)) || Pattern <- Several]}
+        {ok, [<<_/binary>> = unicode:characters_to_binary(Pattern) || Pattern <- Several]}
     catch
-        error:badarg -> error
+        error:_NotText -> error
     end;
-compile(_) ->
+parse(_) ->
     error.
-
-expression(Text) when is_binary(Text) ->
-    Escaped = re:replace(Text, "[^A-Za-z0-9*?_@-]", "\\\\&", [global, unicode]),
-    Any = re:replace(Escaped, "\\*", ".*", [global, unicode]),
-    One = re:replace(Any, "\\?", ".", [global, unicode]),
-    {ok, Compiled} = re:compile(["^", One, "$"], [unicode, dotall]),
-    {Text, Compiled};
-expression(_NotUnicode) ->
-    error(badarg).
 
 -spec matches(Node :: binary(), patterns()) -> boolean().
 matches(Node, Patterns) ->
-    lists:any(fun({_, Each}) -> re:run(Node, Each, [{capture, none}]) =:= match end, Patterns).
+    lists:any(fun(Pattern) -> match(Pattern, Node, none) end, Patterns).
 
--spec texts(patterns()) -> [binary()].
-texts(Patterns) ->
-    [Text || {Text, _} <- Patterns].
+%% Goes back only to the last star, so it takes at most as many steps as the product of the lengths.
+match(<<"*">>, _Name, _Star) ->
+    true;
+match(<<"*", Pattern/binary>>, Name, _Star) ->
+    match(Pattern, Name, {Pattern, Name});
+match(<<C/utf8, Pattern/binary>>, <<D/utf8, Name/binary>>, Star) when C =:= D; C =:= $? ->
+    match(Pattern, Name, Star);
+match(<<>>, <<>>, _Star) ->
+    true;
+match(_, _, {Pattern, <<_/utf8, Name/binary>>}) ->
+    match(Pattern, Name, {Pattern, Name});
+match(_, _, _) ->
+    false.
+
+%% Patterns that match at least the same nodes, whatever host part the mesh lists for them.
+-spec on_any_host(patterns()) -> patterns().
+on_any_host(Patterns) ->
+    lists:usort([<<(name_part(Pattern))/binary, "@*">> || Pattern <- Patterns]).
+
+name_part(Pattern) ->
+    case binary:split(Pattern, <<"@">>) of
+        [Name, _Host] -> Name;
+        %% Any wildcard may stand for the @.
+        [_] -> <<(hd(binary:split(Pattern, [<<"*">>, <<"?">>])))/binary, "*">>
+    end.

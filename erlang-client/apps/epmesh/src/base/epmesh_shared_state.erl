@@ -15,7 +15,7 @@
 -export([set_host/2, host/1, set_registration/1, registration/0]).
 -export([set_name_status/1, name_status/0, set_problems/1, problems/0]).
 -export([session/0, set_cluster_view/1, cluster_views/0, set_last_warning/1, last_warning/0]).
--export([count_resumption/0, resumptions/0, add_subscriber/2, remove_subscriber/1, subscribers/0]).
+-export([count_resumption/0, resumptions/0, add_subscriber/3, remove_subscriber/1, subscribers/0]).
 
 -type peer() :: #{
     peer := binary(),
@@ -218,8 +218,7 @@ count_resumption() -> set(resumptions, resumptions() + 1).
 -spec resumptions() -> non_neg_integer().
 resumptions() -> get(resumptions, 0).
 
-%% The generation of cached names that is up to date, or none. Written by epmesh_watch, as are the
-%% subscribers below.
+%% The oldest generation of cached names that is up to date, or none. Written by epmesh_watch.
 
 -spec set_current_generation(non_neg_integer() | none) -> ok.
 set_current_generation(Generation) -> set(current_generation, Generation).
@@ -227,16 +226,18 @@ set_current_generation(Generation) -> set(current_generation, Generation).
 -spec current_generation() -> non_neg_integer() | none.
 current_generation() -> get(current_generation, none).
 
--spec add_subscriber(reference(), pid()) -> ok.
-add_subscriber(Ref, Pid) -> set({subscriber, Ref}, Pid).
+%% Written by epmesh_subscribers.
+-spec add_subscriber(reference(), pid(), epmesh_pattern:patterns()) -> ok.
+add_subscriber(Ref, Pid, Patterns) -> set({subscriber, Ref}, {Pid, Patterns}).
 
 -spec remove_subscriber(reference()) -> ok.
 remove_subscriber(Ref) ->
     true = ets:delete(?MODULE, {subscriber, Ref}),
     ok.
 
--spec subscribers() -> [{reference(), pid()}].
-subscribers() -> [{Ref, Pid} || [Ref, Pid] <- ets:match(?MODULE, {{subscriber, '$1'}, '$2'})].
+-spec subscribers() -> [{reference(), pid(), epmesh_pattern:patterns()}].
+subscribers() ->
+    lists:map(fun list_to_tuple/1, ets:match(?MODULE, {{subscriber, '$1'}, {'$2', '$3'}})).
 
 set(Key, Value) ->
     true = ets:insert(?MODULE, {Key, Value}),

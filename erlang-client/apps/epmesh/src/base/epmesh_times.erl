@@ -222,8 +222,8 @@ default(peer_restart) -> {limit, 30000};
 %% The interval between checks for the kernel application while epmesh_boot suspends the boot.
 default(boot_poll) -> {pause, 5};
 default(connect_tick) -> {pause, 1000};
-%% The interval between full listings of the names. Events are not enough: a very large mesh sends
-%% none, and distribution may start later.
+%% The interval between listings of the matching names. Events are not enough: other listed peers
+%% send none, and distribution may start later.
 default(refresh) -> {pause, 10000};
 %% How long a peer gets to learn the host part of a new node, before the client guesses it.
 default(learn) -> {pause, 1000};

@@ -415,7 +415,7 @@ is_cut(Effect) -> Effect =:= stall orelse Effect =:= reset.
 
 %% The pattern *@HOST also matches nodes that run on HOST but have another host part in their name.
 matches(Pattern, {Node, Hosts}) ->
-    {ok, Compiled} = epmesh_pattern:compile(Pattern),
+    {ok, Compiled} = epmesh_pattern:parse(Pattern),
     epmesh_pattern:matches(Node, Compiled) orelse
         lists:member(Pattern, [<<"*@", Host/binary>> || Host <- Hosts]).
 

@@ -84,7 +84,7 @@ detach(Pid, #state{attached = Attached} = State) ->
 %% request that used the node's name. If the client is still needed, a new tree starts, and finds
 %% the cached names and the subscribers in the tables.
 forget_node(#state{attached = Attached} = State) ->
-    IsNeeded = Attached =/= #{} orelse epmesh_watch:has_subscribers(),
+    IsNeeded = Attached =/= #{} orelse epmesh_subscribers:exist(),
     case IsNeeded andalso not epmesh_self:is_stopping() of
         true ->
             ok = epmesh_registration:forget(),

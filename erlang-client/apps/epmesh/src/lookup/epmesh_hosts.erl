@@ -26,7 +26,8 @@ registered_here(Timeout) ->
     end.
 
 in_mesh(Host, Peer) ->
-    case {[N || N <- nodes_known(), is_of(Host, Peer, N), not is_mapping_here(N)], Peer} of
+    Its = [N || N <- nodes_known(Host, Peer), is_of(Host, Peer, N), not is_mapping_here(N)],
+    case {Its, Peer} of
         {[], undefined} -> unknown;
         {Nodes, undefined} -> without_peer(Nodes);
         {Nodes, _} -> {ok, shorts(Nodes)}
@@ -64,11 +65,13 @@ peer_of(Host, Peers) ->
         [] -> undefined
     end.
 
-nodes_known() ->
-    case epmesh_directory:names() of
-        {error, _} -> [];
-        Nodes -> Nodes
-    end.
+nodes_known(Host, undefined) ->
+    or_none(epmesh_directory:names_of_host([Host], undefined));
+nodes_known(Host, #{id := Id, hosts := Hosts}) ->
+    or_none(epmesh_directory:names_of_host([Host | Hosts], Id)).
+
+or_none({error, _}) -> [];
+or_none(Nodes) -> Nodes.
 
 is_of(Host, undefined, #{node := Node}) ->
     host_part(Node) =:= Host;

@@ -1,25 +1,47 @@
 %% The entries of the mesh: from this node's table if that has the answer, otherwise from the peer.
 -module(epmesh_directory).
 
--export([names/0, names_at_peer/0, lookup/1, lookup_at_peer/1, confirmed/1, ask/2, peer/1, peers/1]).
+-export([names/1, names_of_host/2, names_at_peer/1, matching/2]).
+-export([lookup/1, lookup_at_peer/1, confirmed/1, ask/2, peer/1, peers/1]).
 
 -import(epmesh_times, [ms/1]).
 
--spec names() -> [epmesh_codec:node_info()] | {error, epmesh_session:failure()}.
-names() ->
-    case epmesh_session:info() of
-        #{watch := all} -> epmesh_names:all();
-        #{link := {down, _}, names := Known} when Known > 0 -> epmesh_names:all();
-        _ -> names_at_peer()
+-type listing() :: [epmesh_codec:node_info()] | {error, epmesh_session:failure()}.
+
+-spec names(epmesh_pattern:patterns()) -> listing().
+names(Patterns) ->
+    case epmesh_session:has_cached(Patterns) of
+        true -> epmesh_names:entries(Patterns);
+        false -> names_at_peer(Patterns)
     end.
 
-%% Like names/0, but always asks the peer.
--spec names_at_peer() -> [epmesh_codec:node_info()] | {error, epmesh_session:failure()}.
-names_at_peer() ->
-    listed(epmesh_session:request(names, ms(request))).
+%% Like names/1, but always asks the peer.
+-spec names_at_peer(epmesh_pattern:patterns()) -> listing().
+names_at_peer(Patterns) ->
+    matching(Patterns, epmesh_session:request({names, Patterns, undefined}, ms(request))).
 
-listed({ok, Records}) -> [epmesh_entry_codec:node_info(Record) || {_, _, Record} <- Records];
-listed({error, _} = Error) -> Error.
+%% At least the entries that have one of these host parts, or are registered at that peer.
+-spec names_of_host(Hosts :: [binary()], Peer :: binary() | undefined) -> listing().
+names_of_host(Hosts, Peer) ->
+    case epmesh_session:has_cached([<<"*">>]) of
+        true ->
+            epmesh_names:entries([<<"*">>]);
+        false ->
+            Patterns = [<<"*@", Host/binary>> || Host <- Hosts],
+            matching([<<"*">>], epmesh_session:request({names, Patterns, Peer}, ms(request)))
+    end.
+
+%% The matching entries in a peer's answer.
+-spec matching(epmesh_pattern:patterns(), {ok, list()} | {error, epmesh_session:failure()}) ->
+    listing().
+matching(Patterns, {ok, Records}) ->
+    %% COMPAT(0.10.0): its peers ignore the patterns of a request, and list all names.
+    [
+        epmesh_entry_codec:node_info(Record)
+     || {Node, _, Record} <- Records, epmesh_pattern:matches(Node, Patterns)
+    ];
+matching(_Patterns, {error, _} = Error) ->
+    Error.
 
 -spec lookup(Node :: binary()) ->
     {ok, epmesh_codec:node_info()} | {error, not_found | epmesh_session:failure()}.

@@ -2,11 +2,11 @@
 %% their own process. Rows: {FullName, {Address, Port, Version}, Record, Generation}. epmesh_owner
 %% owns the table, so that it outlives the session. Only the session writes to it.
 %%
-%% A generation is one snapshot and all changes to it. sweep/1 removes earlier generations.
+%% The generation says when the peer last confirmed a row; see epmesh_watch.
 -module(epmesh_names).
 
--export([put/2, remove/1, sweep/1, clear/0, find/1, endpoint/1, info/1, all/0, size/0]).
--export([of_host/1, generation/1, create/0, delete/0]).
+-export([put/2, remove/1, find/1, endpoint/1, info/1, entries/1, matching/1, size/0]).
+-export([generation/1, set_generation/2, older/1, create/0, delete/0]).
 
 -export_type([endpoint/0]).
 
@@ -37,20 +37,18 @@ put({Node, Endpoint, Record}, Generation) ->
     end.
 
 %% Returns the removed record, if any.
--spec remove(binary()) -> [epmesh_codec:raw()].
+-spec remove(binary()) -> [epmesh_codec:node_record()].
 remove(Node) ->
-    [Record || {_, _, Record, _} <- ets:take(?NAMES, Node)].
+    [{Node, Endpoint, Record} || {_, Endpoint, Record, _} <- ets:take(?NAMES, Node)].
 
-%% Removes all other generations, and returns their records.
--spec sweep(non_neg_integer()) -> [epmesh_codec:raw()].
-sweep(Generation) ->
-    Old = ets:select(?NAMES, [{{'$1', '_', '_', '$2'}, [{'=/=', '$2', Generation}], ['$1']}]),
-    lists:flatmap(fun remove/1, Old).
+-spec set_generation(binary(), non_neg_integer()) -> boolean().
+set_generation(Node, Generation) ->
+    ets:update_element(?NAMES, Node, {4, Generation}).
 
--spec clear() -> ok.
-clear() ->
-    true = ets:delete_all_objects(?NAMES),
-    ok.
+%% The names of earlier generations.
+-spec older(non_neg_integer()) -> [binary()].
+older(Generation) ->
+    ets:select(?NAMES, [{{'$1', '_', '_', '$2'}, [{'<', '$2', Generation}], ['$1']}]).
 
 -spec find(binary()) -> epmesh_codec:node_record() | undefined.
 find(Node) ->
@@ -84,21 +82,16 @@ column(Node, Position) ->
         error:badarg -> undefined
     end.
 
--spec all() -> [epmesh_codec:node_info()].
-all() ->
-    Records = ets:select(?NAMES, [{{'_', '_', '$1', '_'}, [], ['$1']}]),
-    lists:map(fun epmesh_entry_codec:node_info/1, Records).
+-spec entries(epmesh_pattern:patterns()) -> [epmesh_codec:node_info()].
+entries(Patterns) ->
+    [Info || Node <- matching(Patterns), #{} = Info <- [info(Node)]].
 
-%% The entries whose names have this host part.
--spec of_host(Host :: binary()) -> [epmesh_codec:node_info()].
-of_host(Host) ->
-    try ets:select(?NAMES, [{{'$1', '_', '_', '_'}, [], ['$1']}]) of
-        Nodes ->
-            Own = [Node || Node <- Nodes, tl(binary:split(Node, <<"@">>)) =:= [Host]],
-            [Info || #{} = Info <- lists:map(fun info/1, Own)]
-    catch
-        error:badarg -> []
-    end.
+-spec matching(epmesh_pattern:patterns()) -> [binary()].
+matching([]) ->
+    [];
+matching(Patterns) ->
+    Nodes = ets:select(?NAMES, [{{'$1', '_', '_', '_'}, [], ['$1']}]),
+    [Node || Node <- Nodes, epmesh_pattern:matches(Node, Patterns)].
 
 -spec size() -> non_neg_integer().
 size() ->

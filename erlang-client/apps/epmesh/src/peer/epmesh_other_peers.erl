@@ -3,7 +3,7 @@
 %% Runs in the caller's process.
 -module(epmesh_other_peers).
 
--export([lookup/2, add_names/1, any_knows_mesh/0]).
+-export([lookup/2, add_names/2, any_knows_mesh/0]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -43,31 +43,31 @@ any_knows_mesh() ->
     lists:member({ok, {knows_mesh, true}}, Answers).
 
 %% Adds the running nodes of those listed peers that the session's peer does not reach.
--spec add_names([epmesh_codec:node_info()]) -> [epmesh_codec:node_info()].
-add_names(Entries) ->
+-spec add_names(epmesh_pattern:patterns(), [epmesh_codec:node_info()]) ->
+    [epmesh_codec:node_info()].
+add_names(Patterns, Entries) ->
     case unreached() of
         {[], _} ->
             Entries;
         {Others, Reached} ->
-            Queries = start(Others, fun(Peer) -> names_if_apart(Peer, Reached) end),
+            Queries = start(Others, fun(Peer) -> names_if_apart(Peer, Patterns, Reached) end),
             Found = [Entry || Monitor <- maps:keys(Queries), Entry <- await_names(Monitor)],
             %% Of several entries for a node, the last one stays.
             Ordered = [It || #{state := orphaned} = It <- Entries] ++ running(Found ++ Entries),
             maps:values(maps:from_list([{Node, It} || #{node := Node} = It <- Ordered]))
     end.
 
-names_if_apart(Peer, Reached) ->
+names_if_apart(Peer, Patterns, Reached) ->
     case is_apart(ask(Peer, peers), Reached) of
-        true -> {names, entries(ask(Peer, names))};
-        false -> {names, []}
+        true -> epmesh_directory:matching(Patterns, ask(Peer, {names, Patterns, undefined}));
+        false -> []
     end.
 
-entries({ok, Records}) -> [epmesh_entry_codec:node_info(It) || {_, _, It} <- Records];
-entries(_Silent) -> [].
-
 await_names(Monitor) ->
-    {names, Entries} = epmesh_resolver:await(Monitor),
-    Entries.
+    case epmesh_resolver:await(Monitor) of
+        {error, _Silent} -> [];
+        Entries -> Entries
+    end.
 
 running(Entries) -> [Entry || #{state := up} = Entry <- Entries].
 

@@ -1,10 +1,10 @@
-%% The requests of epmesh_session that wait for the peer's answers, and its watch, which is a
-%% request with many answers. Runs in the session's process, to which its timers report. Functions
+%% The requests of epmesh_session that wait for the peer's answers, and its watches, which are
+%% requests with many answers. Runs in the session's process, to which its timers report. Functions
 %% return the frames to send.
 -module(epmesh_requests).
 
--export([new/0, add/4, tell/2, opened/1, received/3, closed/2, timeout/3]).
--export([forget_later/1, watch_kind/1]).
+-export([new/0, add/4, tell/2, opened/2, received/3, closed/2, timeout/3]).
+-export([forget_later/1, watches/1, subscribe/3, update/1]).
 
 -export_type([requests/0]).
 
@@ -23,7 +23,7 @@
 -record(requests, {
     next = 1 :: pos_integer(),
     pending = #{} :: #{pos_integer() => #request{}},
-    watch :: epmesh_watch:watch(),
+    watch :: epmesh_watch:watches(),
     forget :: reference() | undefined
 }).
 
@@ -53,19 +53,19 @@ tell(Told, Requests) ->
     {Frames, After} = lists:mapfoldl(Add, Requests, Told),
     {lists:append(Frames), After}.
 
-%% The link is up. The watch continues, and the requests that were added in the meantime follow.
--spec opened(requests()) -> sending().
-opened(#requests{pending = Pending, watch = Watch} = Requests) ->
+%% The link is up. The watches continue, and the requests that were added in the meantime follow.
+-spec opened(IsLargeMesh :: boolean(), requests()) -> sending().
+opened(IsLarge, #requests{pending = Pending, watch = Watch} = Requests) ->
     Held = [epmesh_codec:request(N, R) || {N, #request{request = R}} <- maps:to_list(Pending)],
-    {Frames, Watching} = begin_watch(epmesh_watch:begin_all(Watch), Requests),
+    {Frames, Watching} = update(Requests#requests{watch = epmesh_watch:opened(IsLarge, Watch)}),
     {Frames ++ Held, Watching#requests{forget = undefined}}.
 
 %% The link is down, so all pending requests fail.
 -spec closed(epmesh_session:failure(), requests()) -> requests().
-closed(Failure, #requests{pending = Pending} = Requests) ->
-    ok = epmesh_watch:interrupted(),
+closed(Failure, #requests{pending = Pending, watch = Watch} = Requests) ->
+    Closed = epmesh_watch:closed(Watch),
     lists:foreach(fun(Request) -> finish(Request, {error, Failure}) end, maps:values(Pending)),
-    Requests#requests{pending = #{}}.
+    Requests#requests{pending = #{}, watch = Closed}.
 
 %% Drops the cached names after a while, unless the link comes up before that.
 -spec forget_later(requests()) -> requests().
@@ -74,15 +74,34 @@ forget_later(#requests{forget = undefined} = Requests) ->
 forget_later(Requests) ->
     Requests.
 
--spec watch_kind(requests()) -> all | on_demand | none.
-watch_kind(#requests{watch = Watch}) ->
-    epmesh_watch:kind(Watch).
+-spec watches(requests()) -> epmesh_watch:watches().
+watches(#requests{watch = Watch}) -> Watch.
+
+%% See epmesh_watch:subscribe/3.
+-spec subscribe(gen_statem:from(), epmesh_pattern:patterns(), requests()) -> sending().
+subscribe(From, Patterns, #requests{watch = Watch} = Requests) ->
+    update(Requests#requests{watch = epmesh_watch:subscribe(From, Patterns, Watch)}).
+
+%% Ends and begins watches, after a change of what should be watched.
+-spec update(requests()) -> sending().
+update(#requests{watch = Before} = Requests) ->
+    {Needed, Watch} = epmesh_watch:update(Before),
+    lists:mapfoldl(fun send_for_watch/2, Requests#requests{watch = Watch}, Needed).
+
+%% These requests have numbers, but they are not pending, because they have no timeout.
+send_for_watch(Request, #requests{next = Number, watch = Before} = Requests) ->
+    Watch =
+        case Request of
+            {watch, Pattern, _Since} -> epmesh_watch:begun(Number, Pattern, Before);
+            {unwatch, _} -> Before
+        end,
+    {epmesh_codec:request(Number, Request), Requests#requests{next = next(Number), watch = Watch}}.
 
 -spec timeout(Timer :: reference(), Event :: term(), requests()) -> requests().
 timeout(_Timer, {request, Number}, Requests) ->
     answer(Number, {error, timeout}, Requests);
-timeout(_Timer, {sweep, _} = Sweep, #requests{watch = Watch} = Requests) ->
-    Requests#requests{watch = epmesh_watch:sweep(Sweep, Watch)};
+timeout(_Timer, {joined, Run}, #requests{watch = Watch} = Requests) ->
+    Requests#requests{watch = epmesh_watch:joined(Run, Watch)};
 timeout(Timer, forget, #requests{forget = Timer, watch = Watch} = Requests) ->
     Requests#requests{forget = undefined, watch = epmesh_watch:forget(Watch)};
 timeout(_Timer, _Outdated, Requests) ->
@@ -92,21 +111,18 @@ timeout(_Timer, _Outdated, Requests) ->
 -spec received(Message :: term(), Peer :: binary(), requests()) -> sending().
 received({answer, Number, {watched, Kind, More, Version, Nodes, Gone}}, Peer, Requests) ->
     Watched = {watched, Kind, More, Version, from_here(Nodes, Peer), Gone},
-    {Told, Watch} = epmesh_watch:watched(Number, Watched, Requests#requests.watch),
+    Watch = epmesh_watch:watched(Number, Watched, Requests#requests.watch),
     ok = epmesh_streams_api:listed([Node || {Node, _, _} <- Nodes]),
-    tell(Told, Requests#requests{watch = Watch});
-%% Unless all names are watched, each name that was looked up gets a watch of its own.
+    update(Requests#requests{watch = Watch});
 received({answer, Number, {found, {Node, _, _} = Found}}, Peer, Requests) ->
-    {Told, Begin} = epmesh_watch:found(Node, Requests#requests.watch),
-    {Ending, Ended} = tell(Told, Requests),
-    {Beginning, Begun} = begin_watch(Begin, Ended),
     [Entry] = from_here([Found], Peer),
-    {Ending ++ Beginning, answer(Number, {found, Entry}, Begun)};
+    Watch = epmesh_watch:found(Node, Requests#requests.watch),
+    update(answer(Number, {found, Entry}, Requests#requests{watch = Watch}));
 received({answer, Number, Answer}, _Peer, Requests) ->
     {[], answer(Number, Answer, Requests)};
 received({error, Number, Code, Text}, _Peer, #requests{watch = Watch} = Requests) ->
-    Failed = Requests#requests{watch = epmesh_watch:failed(Number, Code, Watch)},
-    {[], answer(Number, {error, {Code, Text}}, Failed)};
+    Failed = Requests#requests{watch = epmesh_watch:failed(Number, Watch)},
+    update(answer(Number, {error, {Code, Text}}, Failed));
 received({warning, Text, _Lag}, _Peer, Requests) ->
     ok = epmesh_answer:warn(Text),
     {[], Requests};
@@ -126,13 +142,6 @@ from_here(Nodes, Peer) ->
         remote -> Nodes;
         _ -> [epmesh_entry_codec:local_endpoint(Node, Peer) || Node <- Nodes]
     end.
-
-%% A watch has a request number, but it is not pending, because it has no timeout.
-begin_watch(none, Requests) ->
-    {[], Requests};
-begin_watch({Request, Watch}, #requests{next = Number} = Requests) ->
-    Begun = Requests#requests{next = next(Number), watch = epmesh_watch:begun(Number, Watch)},
-    {[epmesh_codec:request(Number, Request)], Begun}.
 
 answer(Number, Answer, #requests{pending = Pending} = Requests) ->
     case {Pending, Answer} of

@@ -10,8 +10,8 @@
 -behaviour(gen_statem).
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
--export([subscribe/1, unsubscribe/1, has_joined/0, check_soon/0, is_responsive/0]).
--export([follow_choice/0, move_to/1]).
+-export([subscribe/1, follow/1, unsubscribe/1, has_cached/1, has_joined/0, check_soon/0]).
+-export([is_responsive/0, follow_choice/0, move_to/1]).
 -export([callback_mode/0, init/1, handle_event/4, terminate/3]).
 
 -export_type([link/0, failure/0]).
@@ -137,9 +137,22 @@ is_responsive() ->
     Outage = epmesh_shared_state:outage(),
     Outage =:= undefined orelse is_cheap_to_retry(Outage).
 
--spec subscribe(pid()) -> {ok, reference()} | {error, no_peer}.
-subscribe(Pid) ->
-    call({subscribe, Pid}).
+%% Sends the caller an event for each later change of a matching name. Returns when the cache has
+%% those names, or the link is down.
+-spec subscribe(epmesh_pattern:patterns()) -> {ok, reference()} | {error, no_peer}.
+subscribe(Patterns) ->
+    call({subscribe, Patterns}).
+
+%% Like subscribe/1, but returns at once. The caller then also gets the names that fill the cache.
+-spec follow(epmesh_pattern:patterns()) -> {ok, reference()} | {error, no_peer}.
+follow(Patterns) ->
+    call({follow, Patterns}).
+
+%% Whether the cache should answer a listing of these names. While the peer is down, the names of a
+%% small mesh are better than none, even if some are missing.
+-spec has_cached(epmesh_pattern:patterns()) -> boolean().
+has_cached(Patterns) ->
+    call({has_cached, Patterns}) =:= true.
 
 -spec unsubscribe(reference()) -> ok.
 unsubscribe(Ref) ->
@@ -157,6 +170,7 @@ callback_mode() ->
 -spec init([]) -> gen_statem:init_result(state()).
 init([]) ->
     ok = epmesh_connector:check_setting(),
+    ok = epmesh_subscribers:monitor_all(),
     Data = #data{requests = epmesh_requests:new()},
     {ok, {down, starting}, Data, {next_event, internal, start}}.
 
@@ -185,16 +199,27 @@ handle({call, From}, follow_choice, State, Data) ->
 handle({call, From}, {move_to, Peer}, State, Data) ->
     ok = epmesh_peer_choice:move_to(Peer),
     follow_choice(From, State, Data);
-handle({call, From}, {subscribe, Pid}, _State, _Data) ->
-    {keep_state_and_data, {reply, From, {ok, epmesh_watch:subscribe(Pid)}}};
-handle({call, From}, {unsubscribe, Ref}, _State, _Data) ->
-    {keep_state_and_data, {reply, From, epmesh_watch:unsubscribe(Ref)}};
+handle({call, From}, {subscribe, Patterns}, State, Data) ->
+    send(epmesh_requests:subscribe(From, Patterns, Data#data.requests), State, Data);
+handle({call, {Pid, _} = From}, {follow, Patterns}, State, Data) ->
+    ok = gen_statem:reply(From, {ok, epmesh_subscribers:add(Pid, Patterns)}),
+    handle(internal, subscribers_changed, State, Data);
+handle({call, From}, {unsubscribe, Ref}, State, Data) ->
+    ok = gen_statem:reply(From, epmesh_subscribers:remove(Ref)),
+    handle(internal, subscribers_changed, State, Data);
+handle(internal, subscribers_changed, State, Data) ->
+    send(epmesh_requests:update(Data#data.requests), State, Data);
+handle({call, From}, {has_cached, Patterns}, {Link, _}, Data) ->
+    Watches = epmesh_requests:watches(Data#data.requests),
+    IsBest = Link =:= down andalso epmesh_watch:kind(Watches) =:= none,
+    Has = epmesh_watch:is_complete(Patterns, Watches) orelse IsBest andalso epmesh_names:size() > 0,
+    {keep_state_and_data, {reply, From, Has}};
 handle({call, From}, info, State, #data{welcome = Welcome} = Data) ->
-    Info = Welcome#{
+    Info = (maps:remove(large_mesh, Welcome))#{
         link => link_of(State),
         outage => Data#data.outage,
         names => epmesh_names:size(),
-        watch => epmesh_requests:watch_kind(Data#data.requests)
+        watch => epmesh_watch:kind(epmesh_requests:watches(Data#data.requests))
     },
     {keep_state_and_data, {reply, From, Info}};
 handle(cast, announce, State, Data) ->
@@ -313,9 +338,9 @@ decoded(Message, {_, Socket}, Data) ->
 other(info, {'DOWN', _, process, _, {connected, Abandoned}}) when is_port(Abandoned) ->
     ok = gen_tcp:close(Abandoned),
     keep_state_and_data;
-other(info, {'DOWN', _, process, _, _} = Down) ->
-    ok = epmesh_watch:subscriber_down(Down),
-    keep_state_and_data;
+other(info, {'DOWN', _, process, Pid, _}) ->
+    ok = epmesh_subscribers:remove_process(Pid),
+    {keep_state_and_data, {next_event, internal, subscribers_changed}};
 %% The event belongs to an earlier socket, or asks for something that this state does not need.
 other(_Type, _Event) ->
     keep_state_and_data.
@@ -351,7 +376,7 @@ welcome(Welcome, Socket, Data) ->
         stream_address => epmesh_streams_api:address(Welcome, Socket),
         has_other_peers => epmesh_peer_choice:has_others()
     }),
-    {Opening, Opened} = epmesh_requests:opened(Data#data.requests),
+    {Opening, Opened} = epmesh_requests:opened(map_get(large_mesh, Welcome), Data#data.requests),
     %% This precedes the registration, so that the peer never lists a drained node without its mark.
     Drained = [{cluster, <<>>, drained} || epmesh_drained:is_drained()],
     {First, Requests} = epmesh_requests:tell(Drained, Opened),

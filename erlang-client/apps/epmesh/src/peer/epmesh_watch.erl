@@ -1,213 +1,243 @@
-%% The state of the session's watch, its subscription to name changes at the peer. This module
-%% applies the peer's updates to the cache epmesh_names, and notifies subscribers. Runs in the
-%% session's process.
+%% The session's watches, which keep the cache epmesh_names up to date. Runs in the session's
+%% process.
 %%
-%% In a mesh of more than ?MAX_NAMES names, only names that were looked up are watched. If there
-%% are too many of those, the oldest watch is dropped.
+%% Each watch has a pattern, and the cache holds the names that match one of them. The session
+%% watches all names in a small mesh. In a large one, it watches the patterns of its subscribers,
+%% and the names that were looked up last. After each change, update/1 returns the requests that
+%% bring the running watches into line with that.
 -module(epmesh_watch).
 
--export([new/0, kind/1, begin_all/1, begun/2, watched/3, failed/3, found/2, sweep/2, forget/1]).
--export([interrupted/0, is_current/1]).
--export([subscribe/1, unsubscribe/1, subscriber_down/1, has_subscribers/0]).
+-export([new/0, opened/2, closed/1, update/1, begun/3, watched/3, failed/2, found/2]).
+-export([subscribe/3, joined/2, forget/1, kind/1, is_complete/2, is_current/1]).
 
--export_type([watch/0]).
+-export_type([watches/0]).
 
--import(epmesh_shared_state, [subscribers/0]).
 -import(epmesh_times, [ms/1]).
 
+%% A mesh with more names is large. The peer's welcome uses the same limit.
 -define(MAX_NAMES, 10000).
 %% Stays below the peer's limit of 256 watches per session.
--define(MAX_WATCHED, 250).
+-define(MAX_WATCHES, 250).
+-define(ALL, <<"*">>).
 
--type watch() :: #{
-    kind := all | on_demand | none,
-    %% The request number of the watch for all names.
-    number := pos_integer() | undefined,
-    %% The version up to which the cache is complete; undefined in the middle of a multi-part
-    %% update.
-    version := epmesh_codec:version() | undefined,
-    run := integer() | undefined,
-    generation := non_neg_integer(),
-    filling := boolean(),
-    %% With the kind on_demand: the request number and name of each watch, oldest first.
-    named := [{pos_integer(), binary()}],
-    %% What the request being sent asks to watch: all names, or one node. See begun/2.
-    begins := all | binary()
-}.
+-type pattern() :: binary().
 
--type request() :: epmesh_codec:request().
+-record(watch, {
+    %% The number of its request in this session.
+    request :: pos_integer() | refused | undefined,
+    %% new: the cache has never had all its names. behind: it had them in an earlier session.
+    phase = new :: new | behind | current,
+    %% Where the next session continues; undefined in the middle of a batch.
+    version :: epmesh_codec:version() | undefined,
+    %% unswept: the cache may still have names that the last snapshot lacked.
+    snapshot = none :: none | partial | unswept,
+    %% The generation with which the last snapshot began.
+    since = 0 :: non_neg_integer()
+}).
 
--spec new() -> watch().
+-record(watches, {
+    %% A crashed session may have left any names in the cache, so this starts with all.
+    by_pattern = #{?ALL => #watch{}} :: #{pattern() => #watch{}},
+    is_open = false :: boolean(),
+    is_large = false :: boolean(),
+    %% Newest first.
+    looked_up = [] :: [binary()],
+    %% The callers of subscribe/3 whose names are still arriving.
+    waiting = [] :: [{gen_statem:from(), [pattern()]}],
+    %% Rows are stored with this number, which grows with each session and each snapshot.
+    generation = 0 :: non_neg_integer(),
+    %% Identifies the start of the peer. A restarted peer may lack names until it has joined.
+    run :: integer() | undefined,
+    is_joining = false :: boolean()
+}).
+
+-opaque watches() :: #watches{}.
+
+-spec new() -> watches().
 new() ->
-    _ = [erlang:monitor(process, Pid) || {_, Pid} <- subscribers()],
-    #{
-        kind => none,
-        number => undefined,
-        version => undefined,
-        run => undefined,
-        %% A fresh generation, so that the rows left by a crashed session get removed.
-        generation => erlang:unique_integer([positive]),
-        filling => false,
-        named => [],
-        begins => all
+    #watches{}.
+
+%% A session has begun. Each watch continues where it ended.
+-spec opened(IsLarge :: boolean(), watches()) -> watches().
+opened(IsLarge, #watches{by_pattern = All} = Watches) ->
+    Generation = next_generation(),
+    ok = epmesh_shared_state:set_current_generation(Generation),
+    Watches#watches{
+        by_pattern = maps:map(fun(_, Watch) -> not_running(Watch) end, All),
+        is_open = true,
+        is_large = IsLarge,
+        generation = Generation
     }.
 
--spec kind(watch()) -> all | on_demand | none.
-kind(#{kind := Kind}) -> Kind.
+not_running(#watch{phase = current} = Watch) -> not_running(Watch#watch{phase = behind});
+not_running(#watch{snapshot = partial} = Watch) -> not_running(Watch#watch{snapshot = none});
+not_running(Watch) -> Watch#watch{request = undefined}.
 
-%% For a new session: the watch continues where the last one ended.
--spec begin_all(watch()) -> {request(), watch()}.
-begin_all(#{version := Since} = Watch) ->
-    Begin = Watch#{kind := none, filling := false, named := [], begins := all},
-    {{watch, undefined, Since}, Begin}.
+next_generation() -> erlang:unique_integer([positive, monotonic]).
 
-%% Sets the number of the request for the watch.
--spec begun(pos_integer(), watch()) -> watch().
-begun(Number, #{begins := all} = Watch) ->
-    Watch#{number := Number};
-begun(Number, #{begins := Node, named := Named} = Watch) ->
-    Watch#{named := Named ++ [{Number, Node}], begins := all}.
+%% The session has ended, so the cache misses changes until the next one has caught up.
+-spec closed(watches()) -> watches().
+closed(Watches) ->
+    ok = epmesh_shared_state:set_current_generation(none),
+    release(Watches#watches{is_open = false}).
 
-%% The session has ended, so the table misses changes until the next watch has caught up.
--spec interrupted() -> ok.
-interrupted() ->
-    epmesh_shared_state:set_current_generation(none).
-
-%% Whether the running watch keeps the cached entry of Node up to date. Any process may call this.
+%% Whether a running watch keeps the cached entry of Node up to date. Any process may call this.
 -spec is_current(Node :: binary()) -> boolean().
 is_current(Node) ->
-    epmesh_names:generation(Node) =:= epmesh_shared_state:current_generation().
-
-%% The peer has refused a watch.
--spec failed(pos_integer(), term(), watch()) -> watch().
-failed(Number, _Reason, #{number := Number} = Watch) ->
-    Watch#{kind := none, number := undefined};
-failed(Number, _Reason, #{named := Named} = Watch) ->
-    Watch#{named := lists:keydelete(Number, 1, Named)}.
-
-%% A lookup found a name that is not in the table. Returns which watches to end and begin.
--spec found(binary(), watch()) -> {[request()], Begin :: {request(), watch()} | none}.
-found(Node, #{kind := on_demand, named := Named} = Watch) ->
-    case lists:keymember(Node, 2, Named) orelse has_wildcard(Node) of
-        true ->
-            {[], none};
-        false ->
-            {Ended, Kept} = oldest(Named),
-            Begin = Watch#{named := Kept, begins := Node},
-            {Ended, {{watch, Node, undefined}, Begin}}
-    end;
-found(_Node, _Watch) ->
-    {[], none}.
-
-oldest([{Number, Node} | Others] = Named) when length(Named) >= ?MAX_WATCHED ->
-    _ = take(Node),
-    {[{unwatch, Number}], Others};
-oldest(Named) ->
-    {[], Named}.
-
-has_wildcard(Node) ->
-    binary:match(Node, [<<"*">>, <<"?">>, <<"[">>, <<"\\">>]) =/= nomatch.
-
-%% Handles a part of the peer's report. Returns the requests to send.
--spec watched(pos_integer(), tuple(), watch()) -> {[request()], watch()}.
-watched(Number, {watched, Kind, More, Version, Nodes, Gone}, #{number := Number} = Watch) ->
-    #{generation := Generation} = Filling = filling(Kind, Watch),
-    lists:foreach(fun(Node) -> enter(Node, Generation) end, Nodes),
-    lists:foreach(fun take/1, Gone),
-    case epmesh_names:size() > ?MAX_NAMES of
-        true ->
-            ok = epmesh_names:clear(),
-            ok = epmesh_shared_state:set_current_generation(0),
-            {[{unwatch, Number}], Filling#{
-                kind := on_demand, number := undefined, version := undefined, filling := false
-            }};
-        false when More ->
-            {[], Filling#{version := undefined}};
-        false ->
-            {[], complete(Version, Filling)}
-    end;
-watched(Number, {watched, Kind, _More, _Version, Nodes, Gone}, #{named := Named} = Watch) ->
-    case lists:keyfind(Number, 1, Named) of
-        {_, Name} ->
-            Ended = [Name || Kind =:= snapshot, Nodes =:= []] ++ Gone,
-            lists:foreach(fun(Node) -> enter(Node, 0) end, Nodes),
-            lists:foreach(fun take/1, Ended);
-        false ->
-            %% This update was already in flight when its watch was cancelled.
-            ok
-    end,
-    {[], Watch}.
-
-filling(snapshot, #{filling := false, generation := Generation} = Watch) ->
-    Watch#{filling := true, generation := Generation + 1};
-filling(_, Watch) ->
-    Watch.
-
-complete({Run, _} = Version, #{filling := Filling, run := Before} = Watch) ->
-    ok = epmesh_shared_state:set_current_generation(map_get(generation, Watch)),
-    Complete = Watch#{kind := all, version := Version, run := Run, filling := false},
-    case Filling of
-        true when Before =:= undefined; Before =:= Run -> sweep(Complete);
-        true -> sweep_later(Complete);
-        false -> Complete
+    case {epmesh_names:generation(Node), epmesh_shared_state:current_generation()} of
+        {Its, Oldest} when is_integer(Its), is_integer(Oldest) -> Its >= Oldest;
+        _ -> false
     end.
 
-sweep_later(#{generation := Generation} = Watch) ->
-    _ = erlang:start_timer(ms(joining), self(), {sweep, Generation}),
-    Watch.
+%% Whether the cache has all names that match these patterns, as far as they can be known now.
+-spec is_complete([pattern()], watches()) -> boolean().
+is_complete(Patterns, #watches{by_pattern = All}) ->
+    Current = [Pattern || {Pattern, #watch{phase = current}} <- maps:to_list(All)],
+    lists:member(?ALL, Current) orelse Patterns -- Current =:= [].
 
-sweep(#{generation := Generation} = Watch) ->
-    lists:foreach(fun(Record) -> tell(down, Record) end, epmesh_names:sweep(Generation)),
-    Watch.
+-spec kind(watches()) -> all | on_demand | none.
+kind(#watches{by_pattern = #{?ALL := #watch{phase = current}}}) -> all;
+kind(#watches{by_pattern = #{?ALL := _}}) -> none;
+kind(_Watches) -> on_demand.
 
-%% Removes the cached names that a restarted peer still lacks after it has had time to join the
-%% mesh. Does nothing if another snapshot has begun since.
--spec sweep({sweep, non_neg_integer()}, watch()) -> watch().
-sweep({sweep, Generation}, #{generation := Generation, filling := false, kind := all} = Watch) ->
-    sweep(Watch);
-sweep(_, Watch) ->
+%% Choosing the watches.
+
+%% Adds the caller as a subscriber, and answers it, once the cache has its names. Otherwise the
+%% names that fill the cache would be reported as new.
+-spec subscribe(gen_statem:from(), [pattern()], watches()) -> watches().
+subscribe(From, Patterns, #watches{waiting = Waiting} = Watches) ->
+    Watches#watches{waiting = [{From, Patterns} | Waiting]}.
+
+release(#watches{waiting = Waiting} = Watches) ->
+    {Left, Ready} = lists:partition(fun({_, Its}) -> is_filling(Its, Watches) end, Waiting),
+    _ = [
+        gen_statem:reply(From, {ok, epmesh_subscribers:add(Pid, Patterns)})
+     || {{Pid, _} = From, Patterns} <- Ready
+    ],
+    Watches#watches{waiting = Left}.
+
+is_filling(Patterns, #watches{by_pattern = All, is_open = IsOpen}) ->
+    Its = maps:values(maps:with([?ALL | Patterns], All)),
+    IsOpen andalso [It || #watch{phase = new, request = R} = It <- Its, R =/= refused] =/= [].
+
+%% A lookup has found a name at the peer.
+-spec found(Node :: binary(), watches()) -> watches().
+found(Node, #watches{by_pattern = All, looked_up = Before} = Watches) ->
+    case epmesh_pattern:matches(Node, maps:keys(All)) of
+        true -> Watches;
+        false -> Watches#watches{looked_up = lists:sublist([Node | Before], ?MAX_WATCHES)}
+    end.
+
+%% Returns the requests that end and begin watches. Call begun/3 for each that begins one.
+-spec update(watches()) -> {[epmesh_codec:request()], watches()}.
+update(#watches{is_open = false} = Watches) ->
+    {[], release(Watches)};
+update(#watches{by_pattern = Before} = Watches) ->
+    Wanted = wanted(Watches),
+    Ended = maps:without(Wanted, Before),
+    _ = [
+        epmesh_names:remove(Node)
+     || Node <- epmesh_names:matching(maps:keys(Ended)), not epmesh_pattern:matches(Node, Wanted)
+    ],
+    Now = [{Pattern, maps:get(Pattern, Before, #watch{})} || Pattern <- Wanted],
+    Requests =
+        [{unwatch, N} || #watch{request = N} <- maps:values(Ended), is_integer(N)] ++
+            [{watch, It, Since} || {It, #watch{request = undefined, version = Since}} <- Now],
+    {Requests, release(Watches#watches{by_pattern = maps:from_list(Now)})}.
+
+wanted(#watches{is_large = false}) ->
+    [?ALL];
+wanted(#watches{waiting = Waiting, looked_up = LookedUp}) ->
+    Subscribed = lists:usort(epmesh_subscribers:patterns() ++ [P || {_, Ps} <- Waiting, P <- Ps]),
+    case lists:member(?ALL, Subscribed) of
+        true -> [?ALL];
+        false -> lists:sublist(Subscribed ++ (LookedUp -- Subscribed), ?MAX_WATCHES)
+    end.
+
+-spec begun(Request :: pos_integer(), pattern(), watches()) -> watches().
+begun(Number, Pattern, #watches{by_pattern = All} = Watches) ->
+    store(Pattern, (map_get(Pattern, All))#watch{request = Number}, Watches).
+
+%% The peer has refused a request. If that was a watch, only the next session tries it again.
+-spec failed(Request :: non_neg_integer(), watches()) -> watches().
+failed(Number, Watches) ->
+    with_watch(Number, Watches, fun(Pattern, Watch) ->
+        store(Pattern, Watch#watch{request = refused}, Watches)
+    end).
+
+%% An update may have been in flight when its watch was ended.
+with_watch(Number, #watches{by_pattern = All} = Watches, Do) ->
+    case [It || {_, #watch{request = Its}} = It <- maps:to_list(All), Its =:= Number] of
+        [{Pattern, Watch}] -> Do(Pattern, Watch);
+        [] -> Watches
+    end.
+
+store(Pattern, Watch, #watches{by_pattern = All} = Watches) ->
+    Watches#watches{by_pattern = All#{Pattern := Watch}}.
+
+%% Updating the cache.
+
+%% Applies a part of the peer's answer to a watch.
+-spec watched(Request :: pos_integer(), tuple(), watches()) -> watches().
+watched(Number, {watched, Kind, More, {Run, _} = Version, Nodes, Gone}, Before) ->
+    with_watch(Number, Before, fun(Pattern, Was) ->
+        {Watch, #watches{generation = Generation} = Watches} = receiving(Kind, Was, Before),
+        Changes = [{epmesh_names:put(It, Generation), It} || It <- Nodes],
+        ok = epmesh_subscribers:tell([It || {Change, _} = It <- Changes, Change =/= same]),
+        ok = remove(Gone),
+        IsLarge = Watches#watches.is_large orelse epmesh_names:size() > ?MAX_NAMES,
+        Now = with_run(Run, Watches#watches{is_large = IsLarge}),
+        case More of
+            true -> store(Pattern, Watch#watch{version = undefined}, Now);
+            false -> sweep(store(Pattern, complete(Pattern, Version, Watch, Generation), Now))
+        end
+    end).
+
+receiving(snapshot, #watch{snapshot = State} = Watch, Watches) when State =/= partial ->
+    Generation = next_generation(),
+    {Watch#watch{snapshot = partial, since = Generation}, Watches#watches{generation = Generation}};
+receiving(_Kind, Watch, Watches) ->
+    {Watch, Watches}.
+
+complete(_Pattern, Version, #watch{snapshot = partial} = Watch, _Generation) ->
+    Watch#watch{phase = current, version = Version, snapshot = unswept};
+complete(Pattern, Version, #watch{phase = Phase, since = Since} = Watch, Generation) ->
+    %% A watch that continues does not send the names that have stayed the same.
+    _ = [
+        epmesh_names:set_generation(Node, Generation)
+     || Phase =:= behind,
+        Node <- epmesh_names:matching([Pattern]),
+        epmesh_names:generation(Node) >= Since
+    ],
+    Watch#watch{phase = current, version = Version}.
+
+with_run(Run, #watches{run = Before} = Watches) when Before =:= undefined; Before =:= Run ->
+    Watches#watches{run = Run};
+with_run(Run, Watches) ->
+    _ = erlang:start_timer(ms(joining), self(), {joined, Run}),
+    Watches#watches{run = Run, is_joining = true}.
+
+%% A restarted peer has had time to join the mesh, so the names that it still lacks are gone.
+-spec joined(Run :: integer(), watches()) -> watches().
+joined(Run, #watches{run = Run} = Watches) -> sweep(Watches#watches{is_joining = false});
+joined(_EarlierRun, Watches) -> Watches.
+
+sweep(#watches{is_joining = true} = Watches) ->
+    Watches;
+sweep(#watches{by_pattern = All} = Watches) ->
+    Watches#watches{by_pattern = maps:map(fun sweep/2, All)}.
+
+sweep(Pattern, #watch{snapshot = unswept, since = Since} = Watch) ->
+    ok = remove([It || It <- epmesh_names:older(Since), epmesh_pattern:matches(It, [Pattern])]),
+    Watch#watch{snapshot = none};
+sweep(_Pattern, Watch) ->
     Watch.
 
 %% Drops all cached names, because Erlang's C epmd has permanently replaced the peer.
--spec forget(watch()) -> watch().
-forget(#{generation := Generation} = Watch) ->
-    sweep(Watch#{kind := none, version := undefined, generation := Generation + 1}).
+-spec forget(watches()) -> watches().
+forget(_Watches) ->
+    ok = remove(epmesh_names:matching([?ALL])),
+    new().
 
-enter({_, _, Record} = Node, Generation) ->
-    case epmesh_names:put(Node, Generation) of
-        same -> ok;
-        Change -> tell(Change, Record)
-    end.
-
-take(Node) ->
-    lists:foreach(fun(Record) -> tell(down, Record) end, epmesh_names:remove(Node)).
-
-%% Subscribers are stored in epmesh_shared_state, so that they survive a crash of the session.
-
--spec subscribe(pid()) -> reference().
-subscribe(Pid) ->
-    Ref = make_ref(),
-    _ = erlang:monitor(process, Pid),
-    ok = epmesh_shared_state:add_subscriber(Ref, Pid),
-    Ref.
-
--spec unsubscribe(reference()) -> ok.
-unsubscribe(Ref) ->
-    epmesh_shared_state:remove_subscriber(Ref).
-
--spec subscriber_down(tuple()) -> ok.
-subscriber_down({'DOWN', _, process, Pid, _}) ->
-    lists:foreach(fun unsubscribe/1, [Ref || {Ref, P} <- subscribers(), P =:= Pid]).
-
--spec has_subscribers() -> boolean().
-has_subscribers() ->
-    lists:any(fun({_, Pid}) -> is_process_alive(Pid) end, subscribers()).
-
-tell(Change, Record) ->
-    case subscribers() of
-        [] ->
-            ok;
-        Subscribers ->
-            Event = {Change, epmesh_entry_codec:node_info(Record)},
-            lists:foreach(fun({Ref, Pid}) -> Pid ! {epmesh, Ref, Event} end, Subscribers)
-    end.
+remove(Nodes) ->
+    epmesh_subscribers:tell([{down, It} || Node <- Nodes, It <- epmesh_names:remove(Node)]).

@@ -32,13 +32,14 @@
 -define(ASK_FOR_ROUTES, 1).
 -define(CONNECT_THROUGH_PEER, 2).
 -define(STANDALONE, 512).
+-define(LARGE_MESH, 1024).
 
 %% EPMD's NodeType of Erlang nodes, including hidden ones.
 -define(NORMAL, 77).
 
 -type request() ::
     ping
-    | names
+    | {names, epmesh_pattern:patterns(), OrOfPeer :: binary() | undefined}
     | {names, Glob :: binary()}
     | {names_here, Glob :: binary() | undefined}
     | {resolved_host, Host :: binary()}
@@ -56,7 +57,7 @@
     %% Made: when the node made the change, in milliseconds since 1970.
     | {add_late, Node :: binary(), binary() | undefined, inet:port_number(), Made :: integer()}
     | {remove_late, Node :: binary(), Made :: integer()}
-    | {watch, Glob :: binary() | undefined, Since :: version() | undefined}
+    | {watch, Glob :: binary(), Since :: version() | undefined}
     | {unwatch, Watch :: non_neg_integer()}
     | {route, Node :: binary(), inet | inet6}
     | {listen, Node :: binary(), Own :: binary()}
@@ -186,7 +187,8 @@
     software := binary(),
     ask_for_routes := boolean(),
     through_peer := boolean(),
-    standalone := boolean()
+    standalone := boolean(),
+    large_mesh := boolean()
 }.
 
 %% How stale a peer's answer may be. `unreached` lists the peers that the answering peer cannot
@@ -240,8 +242,9 @@ request(Number, Request) ->
     {Type, Body} = body(Request),
     <<(byte_size(Body) + 5):32, Type, Number:32, Body/binary>>.
 
-body(names) ->
-    {1, <<0, 0>>};
+body({names, Patterns, Peer}) ->
+    Strings = <<<<(string(Pattern))/binary>> || Pattern <- Patterns>>,
+    {1, <<0, 0, (length(Patterns)):32, Strings/binary, (optional_string(Peer))/binary>>};
 body({names, Glob}) ->
     {1, <<0, (optional_string(Glob))/binary>>};
 body({names_here, Glob}) ->
@@ -278,6 +281,8 @@ body(challenge) ->
     {24, <<>>};
 body({prove, Proof}) ->
     {25, string(Proof)};
+body({watch, <<"*">>, Since}) ->
+    {32, <<0, (optional(Since, fun point/1))/binary>>};
 body({watch, Glob, Since}) ->
     {32, <<(optional_string(Glob))/binary, (optional(Since, fun point/1))/binary>>};
 body({unwatch, Watch}) ->
@@ -374,7 +379,8 @@ message(?ANSWER, 0, Body) ->
         software => Software,
         ask_for_routes => Features band ?ASK_FOR_ROUTES =/= 0,
         through_peer => Features band ?CONNECT_THROUGH_PEER =/= 0,
-        standalone => Features band ?STANDALONE =/= 0
+        standalone => Features band ?STANDALONE =/= 0,
+        large_mesh => Features band ?LARGE_MESH =/= 0
     }};
 message(250, _Number, Body) ->
     {Ms, _} = u32(Body),
