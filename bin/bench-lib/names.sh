@@ -1,16 +1,19 @@
 #!/usr/bin/env bash
 # The part of `bench names` that runs in its own namespaces, which end its peer:
-#   names.sh EPMESH CLIENT_DIRECTORY ROUNDS
+#   names.sh EPMESH CLIENT_DIRECTORY ROUNDS [HOSTS]
 set -euo pipefail
 
 epmesh=$1 client=$2 rounds=$3
 work=$(mktemp -d -p /var/tmp) # on a disk, since the peer syncs its writes
 trap 'rm -rf "$work"' EXIT
 shapes=("1000 1" "1000 1000" "100000 1" "100000 1000" "100000 50000")
+[[ ! ${4:-} ]] || shapes=("1000 $4" "100000 $4")
 http=http://127.0.0.1:4371
+(umask 077 && od -An -N32 -tx1 /dev/urandom | tr -d ' \n' >"$work/token")
+export EPMESH_OPERATOR_FILE=$work/token
 
 start_peer() {
-    "$epmesh" start --data-dir "$work/data" --host-name h1 >"$work/log" 2>&1 &
+    "$epmesh" start --data-dir "$work/data" --host-name h1 --operator-file "$work/token" >"$work/log" 2>&1 &
     peer=$!
     until timeout 120 epmd -names >/dev/null 2>&1; do
         kill -0 "$peer"
@@ -47,7 +50,7 @@ once() {
 command_line() { once "\`epmesh $*\`" "$epmesh" "$@"; }
 
 resource() {
-    once "\`$1 $2\`" curl -sSf -H 'X-Epmesh: 1' -H "Authorization: Bearer $(<"$work/data/operator")" \
+    once "\`$1 $2\`" curl -sSf -H 'X-Epmesh: 1' -H "Authorization: Bearer $(<"$work/token")" \
         -X "$1" "$http$2" "${@:3}"
 }
 
@@ -72,8 +75,11 @@ from_erlang() {
         Time("`epmesh:lookup/1`", fun() -> {ok, _} = epmesh:lookup("worker1@host0") end),
         Time("`epmesh:add_node/3`", fun() -> ok = epmesh:add_node("x@host0", "192.0.2.1", 1) end),
         Time("`epmesh:remove_node/1`", fun() -> ok = epmesh:remove_node("x@host0") end),
+        Time("`net_adm:names/1`", fun() -> {ok, [_ | _]} = epmesh_epmd:names("other") end),
+        Time("`epmesh:cables/0`", fun() -> [] = epmesh:cables() end),
         Time("`epmesh:names/0`", fun() -> [_ | _] = epmesh:names() end),
         Time("`epmesh:list_nodes/0`", fun() -> [_ | _] = epmesh:list_nodes() end),
+        Time("`epmesh:subscribe/0`", fun() -> {ok, _} = epmesh:subscribe() end),
         halt().' >>"$times"
 }
 
@@ -84,6 +90,17 @@ one_round() {
     command_line mappings
     command_line add-node x@host0 192.0.2.1:1
     command_line remove-node x@host0
+    once "\`epmesh add-node\` of a new host" "$epmesh" add-node "x@new$1" 192.0.2.1:1
+    "$epmesh" remove-node "x@new$1" >/dev/null
+    command_line cut worker1@host0 'x*@*'
+    command_line cables
+    command_line fix --all
+    command_line version
+    command_line peers
+    command_line cluster
+    command_line events
+    command_line config show
+    command_line env --client
     command_line status
     command_line doctor
     command_line doctor worker1@host0
@@ -91,6 +108,7 @@ one_round() {
     resource GET /api/v1/status
     resource GET /api/v1/nodes/worker1@host0
     resource GET /api/v1/mappings/worker1@host0
+    resource GET '/api/v1/names?match=worker1@*'
     resource GET /api/v1/names
     resource GET /api/v1/mappings
     resource PUT /api/v1/mappings/x@host0 -d '{"host":"192.0.2.1","port":1}'
@@ -101,8 +119,9 @@ one_round() {
 # measure NAMES HOSTS. One name is left free for the mappings that the rounds add.
 measure() {
     times=$work/times.$1.$2
-    seq $(($1 - 1)) | awk -v hosts="$2" \
+    seq $(($1 - 2)) | awk -v hosts="$2" \
         '{ printf "worker%d@host%d 192.0.2.1:%d\n", $1, ($1 - 1) % hosts, 1024 + $1 % 60000 }' >"$work/list"
+    echo 'only@other 192.0.2.2:1' >>"$work/list"
     start_peer
     "$epmesh" wait >/dev/null
     once "the import" "$epmesh" mappings import "$work/list"
@@ -111,8 +130,8 @@ measure() {
     "$epmesh" wait --timeout 2m >/dev/null
     settle
     awk '/RssAnon/ { printf "private memory then, in MiB\t%d\n", $2 / 1024 }' "/proc/$peer/status" >>"$times"
-    for _ in $(seq "$rounds"); do
-        one_round
+    for round in $(seq "$rounds"); do
+        one_round "$round"
     done
     stop_peer
     rm -rf "$work/data"
