@@ -38,7 +38,8 @@ public final class Addresses {
         return parse(scope < 0 ? text : text.substring(0, scope));
     }
 
-    private static boolean isDottedQuad(String text) {
+    /// {@return whether a text has only digits and three dots}
+    public static boolean isDottedQuad(String text) {
         int dots = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

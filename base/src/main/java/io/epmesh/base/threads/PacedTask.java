@@ -26,6 +26,11 @@ public final class PacedTask {
         }
     }
 
+    /// {@return whether a requested run has not begun yet}
+    public boolean isPending() {
+        return isScheduled.get();
+    }
+
     /// Lengthens the next pause, because costly work has run from `startNanos` until now.
     public void workedSince(long startNanos) {
         pacer = pacer.afterWork(startNanos, System.nanoTime());

@@ -168,8 +168,10 @@ public final class Core implements ReplicatedMesh.ThisPeer {
     private Welcome welcome() {
         String peer = registry.replication().identity().peer().toString();
         boolean isStandalone = configuration.gossip().isStandalone();
+        int names = registry.replication().table().counts().names();
         return Welcome.of(peer, configuration.gossip().meshName(), SoftwareVersion.text())
-                .with(isStandalone ? Welcome.STANDALONE : 0);
+                .with(isStandalone ? Welcome.STANDALONE : 0)
+                .with(names > Welcome.MAX_CACHED_NAMES ? Welcome.LARGE_MESH : 0);
     }
 
     private List<Setting> settings() {

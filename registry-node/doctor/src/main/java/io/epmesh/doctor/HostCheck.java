@@ -281,6 +281,12 @@ final class HostCheck {
     private void mappings(PortOccupant.Peer peer) {
         MappingAddresses addresses =
                 new MappingAddresses(configuration.epmd().port(), peer.peers(), inspector, results);
+        if (inspector.mappings(configuration.epmd().port()).size() >= Inspector.NEWEST_MAPPINGS) {
+            results.skipped(
+                    "mapping",
+                    "only the newest %d mappings were checked".formatted(Inspector.NEWEST_MAPPINGS),
+                    "'epmesh doctor NODE' checks the mapping of any node");
+        }
         addresses.ofMesh();
         List<MappingEntry> used = addresses.usedHere();
         if (!used.isEmpty()) {

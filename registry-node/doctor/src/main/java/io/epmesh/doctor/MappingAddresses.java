@@ -44,7 +44,7 @@ final class MappingAddresses {
         this.results = results;
     }
 
-    /// Asks the peer for the mappings that this host uses.
+    /// Asks the peer for the newest mappings that this host uses.
     List<MappingEntry> usedHere() {
         return inspector.mappings(epmdPort).stream().filter(this::appliesHere).toList();
     }
@@ -83,8 +83,8 @@ final class MappingAddresses {
     ///
     /// @return the advice for a port that does not answer, if the address is the likelier cause
     Optional<String> ofNode(FullName node) {
-        return inspector.mappings(epmdPort).stream()
-                .filter(it -> it.node().equals(node) && appliesHere(it))
+        return inspector.mappings(epmdPort, node).stream()
+                .filter(this::appliesHere)
                 .findFirst()
                 .flatMap(this::check);
     }

@@ -9,6 +9,7 @@ import io.epmesh.doctor.inspection.Inspector;
 import io.epmesh.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -19,7 +20,7 @@ record MappingConflicts(int epmdPort, Inspector inspector, CheckResults results)
 
     void ofMesh() {
         results.reportFirst(
-                conflicts().toList(),
+                conflicts(inspector.mappings(epmdPort)).toList(),
                 this::report,
                 STEP,
                 "names with several mappings",
@@ -27,11 +28,11 @@ record MappingConflicts(int epmdPort, Inspector inspector, CheckResults results)
     }
 
     void ofNode(FullName node) {
-        conflicts().filter(it -> it.node().equals(node)).forEach(this::report);
+        conflicts(inspector.mappings(epmdPort, node)).forEach(this::report);
     }
 
-    private Stream<MappingEntry> conflicts() {
-        return inspector.mappings(epmdPort).stream().filter(it -> !it.conflicts().isEmpty());
+    private static Stream<MappingEntry> conflicts(List<MappingEntry> mappings) {
+        return mappings.stream().filter(it -> !it.conflicts().isEmpty());
     }
 
     private void report(MappingEntry mapping) {

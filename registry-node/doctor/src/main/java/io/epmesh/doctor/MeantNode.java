@@ -4,7 +4,6 @@ import io.epmesh.doctor.inspection.EpmdResolution;
 import io.epmesh.doctor.inspection.Inspector;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.Scope;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
@@ -58,7 +57,9 @@ record MeantNode(MeshKnowledge known, EpmdResolution ordinary, int epmdPort, Ins
     /// All entries of the name, including those that lose.
     Stream<NodeEntry> all() {
         List<NodeEntry> nodes =
-                known.peer().isPresent() ? inspector.nodes(epmdPort, Scope.MESH) : List.of();
+                known.peer().isPresent()
+                        ? inspector.nodesNamed(epmdPort, known.node().name())
+                        : List.of();
         return nodes.stream().filter(it -> it.node().equals(known.node()));
     }
 

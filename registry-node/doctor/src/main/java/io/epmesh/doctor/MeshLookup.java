@@ -15,7 +15,6 @@ import io.epmesh.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
-import io.epmesh.names.Scope;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -80,9 +79,8 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
         String advice =
                 "if that is this node, put '%s' first in host-name of its peer"
                         .formatted(node.host());
-        return inspector.nodes(epmdPort, Scope.MESH).stream()
+        return inspector.nodesNamed(epmdPort, node.name()).stream()
                 .filter(it -> it.hostIs() == NodeEntry.HostIs.ASSUMED && it.port() == at.getPort())
-                .filter(it -> it.node().name().equals(node.name()))
                 .filter(it ->
                         at.getAddress().isLoopbackAddress()
                                 || it.isReachableAt(at.getAddress().getHostAddress()))
@@ -108,10 +106,9 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                     .formatted(node.host());
         }
         List<String> similarNames =
-                inspector.nodes(epmdPort, Scope.MESH).stream()
+                inspector.nodesNamed(epmdPort, node.name()).stream()
                         .map(it -> it.node().toString())
                         .distinct()
-                        .filter(it -> it.startsWith(node.name() + "@"))
                         .limit(MAX_SUGGESTIONS)
                         .toList();
         String guess = Spelling.didYouMean(similarNames).map(it -> it + " Otherwise ").orElse("");

@@ -1,5 +1,7 @@
 package io.epmesh.names;
 
+import java.util.List;
+
 /// A pattern for node names. `*` matches any characters, `?` one, everything else itself.
 ///
 /// A pattern with an `@` is compared with the full name, others with the name part.
@@ -11,11 +13,14 @@ public final class Glob {
     private static final char NO_WILDCARD = 0;
 
     private final String text;
-    private final boolean full;
+    private final String namePart;
+    private final String hostPart;
 
     private Glob(String text) {
         this.text = text;
-        this.full = text.indexOf('@') >= 0;
+        int at = text.indexOf('@');
+        this.namePart = at < 0 ? text : text.substring(0, at);
+        this.hostPart = at < 0 ? "*" : text.substring(at + 1);
     }
 
     /// Parses a pattern.
@@ -32,21 +37,32 @@ public final class Glob {
 
     /// {@return whether a name matches}
     public boolean matches(FullName node) {
-        return matches(full ? node.toString() : node.name(), NO_WILDCARD);
+        return matches(namePart, node.name(), NO_WILDCARD)
+                && matches(hostPart, node.host(), NO_WILDCARD);
+    }
+
+    /// {@return whether a name matches one of several patterns}
+    public static boolean anyMatches(List<Glob> globs, FullName node) {
+        for (Glob glob : globs) {
+            if (glob.matches(node)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Whether every name that matches `other` also matches this pattern. The check is
     /// conservative, and may return false although that holds. Either both patterns or neither must
     /// contain `@`.
     boolean covers(Glob other) {
-        return matches(other.text, '*');
+        return matches(text, other.text, '*');
     }
 
     /// Greedy match that only backtracks to the last star. It takes at most pattern × name steps; a
     /// regular expression could take exponential time.
     ///
     /// @param wildcard a character that `?` does not match: the `*` of another pattern
-    private boolean matches(String name, char wildcard) {
+    private static boolean matches(String text, String name, char wildcard) {
         int p = 0;
         int n = 0;
         int star = -1;
@@ -54,6 +70,9 @@ public final class Glob {
         while (n < name.length()) {
             if (p < text.length() && text.charAt(p) == '*') {
                 star = p++;
+                if (p == text.length()) {
+                    return true;
+                }
                 resume = n;
             } else if (p < text.length()
                     && (text.charAt(p) == name.charAt(n)

@@ -8,7 +8,6 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /// Iterates over a sorted collection that may change during the iteration. Each step looks up the
 /// next higher key in the current version, so a slow reader holds neither a copy nor an old version
@@ -17,7 +16,7 @@ import java.util.function.UnaryOperator;
 /// @param <K> the sort key
 /// @param <T> the elements
 public final class LiveIterator<K, T> implements Iterator<T> {
-    private final UnaryOperator<Optional<K>> successor;
+    private final Supplier<NavigableSet<K>> keys;
     private final Function<K, List<T>> elements;
 
     /// The key visited last; empty before the first key.
@@ -25,20 +24,13 @@ public final class LiveIterator<K, T> implements Iterator<T> {
 
     private Iterator<T> atLast = Collections.emptyIterator();
 
-    /// Creates an iterator that starts at the first key.
-    ///
-    /// @param successor finds the next key among the current ones, as [#after] does
-    /// @param elements returns the current elements for a key; an empty list if the key was removed
-    public LiveIterator(UnaryOperator<Optional<K>> successor, Function<K, List<T>> elements) {
-        this.successor = successor;
-        this.elements = elements;
-    }
-
     /// Creates an iterator over a set of keys.
     ///
     /// @param keys supplies the current keys
+    /// @param elements returns the current elements for a key; an empty list if the key was removed
     public LiveIterator(Supplier<NavigableSet<K>> keys, Function<K, List<T>> elements) {
-        this(previous -> after(previous, keys.get()), elements);
+        this.keys = keys;
+        this.elements = elements;
     }
 
     /// Starts after a key.
@@ -48,7 +40,7 @@ public final class LiveIterator<K, T> implements Iterator<T> {
     }
 
     /// {@return the lowest key above `last`, or the first key if `last` is empty}
-    public static <K> Optional<K> after(Optional<K> last, NavigableSet<K> keys) {
+    private static <K> Optional<K> after(Optional<K> last, NavigableSet<K> keys) {
         if (keys.isEmpty()) {
             return Optional.empty();
         }
@@ -58,7 +50,7 @@ public final class LiveIterator<K, T> implements Iterator<T> {
     @Override
     public boolean hasNext() {
         while (!atLast.hasNext()) {
-            Optional<K> next = successor.apply(last);
+            Optional<K> next = after(last, keys.get());
             if (next.isEmpty()) {
                 return false;
             }

@@ -61,7 +61,8 @@ public record MappingRequest(
     /// @param host a name or an address
     /// @return whether it must not be resolved
     public static boolean isShortAddress(String host) {
-        return SHORT_ADDRESS.matcher(host).matches();
+        // An import checks each address several times, and the pattern is slow.
+        return !Addresses.isDottedQuad(host) && SHORT_ADDRESS.matcher(host).matches();
     }
 
     private static void refuseShortAddress(String what, String text) {

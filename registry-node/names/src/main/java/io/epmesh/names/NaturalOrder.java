@@ -34,6 +34,9 @@ public final class NaturalOrder {
     }
 
     private static int compare(String one, String other) {
+        if (one.equals(other)) {
+            return 0; // as for most hosts in a long list
+        }
         int i = 0;
         int k = 0;
         while (i < one.length() && k < other.length()) {

@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 /// @param expected describes the valid values; follows "expected:" in a message
 /// @param reader returns empty or throws [IllegalArgumentException] if the text is invalid
 public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
+
+    private static final Pattern PORT_DIGITS = Pattern.compile("[0-9]{1,5}");
     static final String ALL = "all";
     static final String ANY = "any";
     static final String OFF = "off";
@@ -226,7 +228,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
 
     public static Optional<Integer> port(String text, int min) {
         return Optional.of(text)
-                .filter(t -> t.matches("[0-9]{1,5}"))
+                .filter(t -> PORT_DIGITS.matcher(t).matches())
                 .map(Integer::valueOf)
                 .filter(port -> port >= min && port <= 0xffff);
     }

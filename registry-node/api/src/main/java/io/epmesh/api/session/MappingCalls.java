@@ -1,9 +1,12 @@
 package io.epmesh.api.session;
 
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.MappingSpace;
 import io.epmesh.names.MappingEntry;
 import java.time.Instant;
+import java.util.Optional;
 
 /// The requests that read and write mappings.
 public final class MappingCalls {
@@ -25,8 +28,8 @@ public final class MappingCalls {
                             new MappingGrowth(
                                     SPACE.reader().apply(in), in.list("growth", SPACE.reader())));
 
-    public static final Call<Nothing, Part<MappingEntry>> LIST =
-            Call.of(4, Rights.READER, Codec.EMPTY, MAPPING.parts("mappings")).afterBarrier();
+    public static final Call<Query, Part<MappingEntry>> LIST =
+            Call.of(4, Rights.READER, Query.CODEC, MAPPING.parts("mappings")).afterBarrier();
 
     public static final Call<SentMapping, Nothing> ADD =
             Call.of(5, Rights.OPERATOR, MappingCodec.single(false), Codec.EMPTY).afterBarrier();
@@ -57,6 +60,29 @@ public final class MappingCalls {
     /// additions first, then the removals.
     public static final Call<MappingBatch, MappingGrowth> MEASURE =
             Call.of(20, Rights.READER, MappingBatch.CODEC, GROWTH);
+
+    /// The mappings to list.
+    ///
+    /// @param node if given, only those of this full name
+    /// @param newest if not 0, only this many of the newest, and those that have a conflict
+    public record Query(Optional<String> node, int newest) {
+
+        public static final Query ALL = new Query(Optional.empty(), 0);
+
+        static final Codec<Query> CODEC = new Codec<>(Query::write, Query::read);
+
+        private static void write(FieldWriter out, Query query) {
+            if (!query.equals(ALL)) {
+                out.optional(query.node, FieldWriter::string).u16(query.newest);
+            }
+        }
+
+        private static Query read(FieldReader in) {
+            return in.hasMore()
+                    ? new Query(in.optional("node", it -> it.string("node")), in.u16("newest"))
+                    : ALL;
+        }
+    }
 
     /// A mapping that a node has had since `made`. It is added unless the mesh has a later one.
     public record AddLate(SentMapping mapping, Instant made) {

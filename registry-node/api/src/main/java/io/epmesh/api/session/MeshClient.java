@@ -213,7 +213,7 @@ public final class MeshClient implements AutoCloseable {
     }
 
     public List<MappingEntry> mappings() throws MeshClientException {
-        return list(MappingCalls.LIST, Nothing.NOTHING);
+        return list(MappingCalls.LIST, MappingCalls.Query.ALL);
     }
 
     /// {@return all values of the peer's configuration, with their origins}

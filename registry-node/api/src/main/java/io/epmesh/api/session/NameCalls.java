@@ -8,6 +8,7 @@ import io.epmesh.names.ResolvedHost;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.Event;
 import io.epmesh.names.events.EventId;
+import io.epmesh.names.table.MeshTotals;
 import io.epmesh.names.watch.NameUpdate;
 import io.epmesh.names.watch.NameVersion;
 import java.util.List;
@@ -23,6 +24,19 @@ public final class NameCalls {
     private static final Codec<Long> NUMBER = new Codec<>(FieldWriter::u32, in -> in.u32("watch"));
     private static final Codec<ResolvedHost> RESOLVED =
             new Codec<>(NameCalls::writeResolved, NameCalls::readResolved);
+    private static final Codec<MeshTotals> COUNTS =
+            new Codec<>(
+                    (out, it) ->
+                            out.u32(it.registered())
+                                    .u32(it.nameConflicts())
+                                    .u32(it.mappings())
+                                    .u32(it.mappingConflicts()),
+                    in ->
+                            new MeshTotals(
+                                    in.u32("registered"),
+                                    in.u32("nameConflicts"),
+                                    in.u32("mappings"),
+                                    in.u32("mappingConflicts")));
     private static final Codec<NameUpdate> UPDATE = new Codec<>(NameCalls::write, NameCalls::read);
 
     public static final Call<Query, Part<NodeEntry>> LIST =
@@ -40,6 +54,10 @@ public final class NameCalls {
     /// Lists the nodes that report a [io.epmesh.names.ClusterState], and match a glob.
     public static final Call<String, Part<NodeEntry>> CLUSTER =
             Call.of(26, Rights.READER, Codec.text("glob"), NODE.parts("nodes")).afterBarrier();
+
+    /// Counts the nodes and mappings of the mesh.
+    public static final Call<Nothing, MeshTotals> TOTALS =
+            Call.of(27, Rights.READER, Codec.EMPTY, COUNTS).afterBarrier();
 
     /// Asks whether a running peer has reserved a full name. A peer does so for an unlisted node
     /// that may still run, but has not answered its probes.
@@ -61,13 +79,41 @@ public final class NameCalls {
     public static final Call<Events, Part<Event>> EVENTS =
             Call.of(34, Rights.READER, Events.CODEC, EVENT.parts("events"));
 
-    /// The names to list; all of the scope if `glob` is empty.
-    public record Query(Scope scope, Optional<String> glob) {
-        static final Codec<Query> CODEC =
-                new Codec<>(
-                        (out, it) ->
-                                out.choice(it.scope, SCOPES).optional(it.glob, FieldWriter::string),
-                        in -> new Query(in.choice("scope", SCOPES), readGlob(in)));
+    /// The names to list: those of the scope that match `glob` and `selection`, where given.
+    public record Query(Scope scope, Optional<String> glob, Optional<Selection> selection) {
+
+        static final Codec<Query> CODEC = new Codec<>(Query::write, Query::read);
+
+        public Query(Scope scope, Optional<String> glob) {
+            this(scope, glob, Optional.empty());
+        }
+
+        private static void write(FieldWriter out, Query query) {
+            out.choice(query.scope, SCOPES).optional(query.glob, FieldWriter::string);
+            query.selection.ifPresent(it ->
+                    out.list(it.globs, FieldWriter::string).optional(it.peer, FieldWriter::string));
+        }
+
+        private static Query read(FieldReader in) {
+            return new Query(
+                    in.choice("scope", SCOPES),
+                    readGlob(in),
+                    in.hasMore() ? Optional.of(Selection.read(in)) : Optional.empty());
+        }
+    }
+
+    /// The names that match one of the globs, or are registered at a peer.
+    ///
+    /// @param peer its id, or [#ANY_PEER]
+    public record Selection(List<String> globs, Optional<String> peer) {
+
+        public static final String ANY_PEER = "*";
+
+        private static Selection read(FieldReader in) {
+            return new Selection(
+                    in.list("globs", it -> it.string("glob")),
+                    in.optional("peer", it -> it.string("peer")));
+        }
     }
 
     /// The names to watch.

@@ -6,7 +6,8 @@ package io.epmesh.api.session;
 /// @param peer id of the peer, 32 hexadecimal digits
 /// @param mesh name of its mesh
 /// @param software its software version
-/// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER] and [#STANDALONE]
+/// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER], [#STANDALONE] and
+///   [#LARGE_MESH]
 public record Welcome(int version, String peer, String mesh, String software, long features) {
     /// Nodes on the peer's host must ask for a route before they connect to another node, because
     /// the relay may apply.
@@ -18,6 +19,12 @@ public record Welcome(int version, String peer, String mesh, String software, lo
     /// The peer is not set up to be in a mesh with other hosts, as after the package's
     /// installation. So it does not take the place of the peers in a client's `EPMESH_PEER`.
     public static final long STANDALONE = 512;
+
+    /// The mesh has more than [#MAX_CACHED_NAMES] names, so a node should not watch all of them.
+    public static final long LARGE_MESH = 1024;
+
+    /// The Erlang client has the same limit.
+    public static final int MAX_CACHED_NAMES = 10_000;
 
     /// {@return the welcome of this protocol version, without features}
     public static Welcome of(String peer, String mesh, String software) {

@@ -66,7 +66,9 @@ class MeshCodecTest extends CallTableTest {
                                             NodeCalls.CLUSTER,
                                             new NodeCalls.Report("a@h1", Optional.of(SPLIT)))),
                             Map.entry("peers", Request.of(PeerCalls.LIST)),
-                            Map.entry("mappings", Request.of(MappingCalls.LIST)),
+                            Map.entry(
+                                    "mappings",
+                                    Request.of(MappingCalls.LIST, MappingCalls.Query.ALL)),
                             Map.entry(
                                     "add-mapping",
                                     Request.of(

@@ -23,7 +23,7 @@ public record EndpointArgument(Optional<String> host, Optional<Integer> port) {
 
     /// Reads `[HOST:]PORT`.
     static Optional<EndpointArgument> parsePort(String text) {
-        if (text.matches("[0-9]{1,5}")) {
+        if (text.chars().allMatch(Character::isDigit)) {
             return Syntax.port(text, 1)
                     .map(it -> new EndpointArgument(Optional.empty(), Optional.of(it)));
         }

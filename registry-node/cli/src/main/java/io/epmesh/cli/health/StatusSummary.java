@@ -17,18 +17,17 @@ import io.epmesh.api.report.Status.PeerRef;
 import io.epmesh.api.report.Words;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.api.session.NameCalls;
+import io.epmesh.api.session.Nothing;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.discovery.JoinProblem;
-import io.epmesh.names.MappingEntry;
-import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
-import io.epmesh.names.Scope;
+import io.epmesh.names.table.MeshTotals;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The lines with which `status` ends.
@@ -86,18 +85,7 @@ record StatusSummary(
 
     /// Asks the peer for the nodes, mappings and rules of the mesh.
     static List<String> contents(MeshClient client) throws MeshClientException {
-        List<NodeEntry> nodes = client.names(Scope.MESH, Optional.empty());
-        long conflicts = nodes.stream().filter(it -> it.conflicting() && it.winner()).count();
-        String registered =
-                nodes.stream().filter(it -> it.peer().isPresent()).count() + " registered";
-        List<String> lines = new ArrayList<>();
-        lines.add(line("nodes", registered + inConflict(conflicts, "names")));
-
-        client.extendDeadline();
-        List<MappingEntry> mappings = client.mappings();
-        long contested = mappings.stream().filter(it -> !it.conflicts().isEmpty()).count();
-        lines.add(line("mappings", mappings.size() + inConflict(contested, "mappings")));
-
+        List<String> lines = new ArrayList<>(totals(client));
         client.extendDeadline();
         List<RuleEntry> rules = SortedRules.of(new RelayClient(client).cables().rules());
         lines.add(
@@ -113,6 +101,23 @@ record StatusSummary(
             lines.add(line("", RuleWords.of(rule) + ", " + end));
         }
         return lines;
+    }
+
+    private static List<String> totals(MeshClient client) throws MeshClientException {
+        try {
+            MeshTotals all = client.ask(NameCalls.TOTALS, Nothing.NOTHING);
+            return List.of(
+                    line(
+                            "nodes",
+                            all.registered()
+                                    + " registered"
+                                    + inConflict(all.nameConflicts(), "names")),
+                    line(
+                            "mappings",
+                            all.mappings() + inConflict(all.mappingConflicts(), "mappings")));
+        } catch (MeshClientException.Refused _) {
+            return List.of(); // COMPAT(0.10.0): its peers do not know the request
+        }
     }
 
     private static String inConflict(long count, String command) {

@@ -2,11 +2,12 @@ package io.epmesh.cli.mappings;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringTokenizer;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
@@ -16,9 +17,9 @@ import org.apache.commons.csv.CSVRecord;
 final class Cells {
     /// Straight and curly quotation marks, for a regex character class. Spreadsheets and Erlang
     /// quote names, and word processors make the quotes curly.
-    static final String QUOTES = "\"'\u2018-\u201f";
+    static final String QUOTES = "\"'\u2018\u2019\u201a\u201b\u201c\u201d\u201e\u201f";
 
-    private static final Pattern WORD = Pattern.compile("[^\\s,;" + QUOTES + "]+");
+    private static final String SEPARATORS = " \t\n\u000b\f\r,;" + QUOTES;
     private static final Pattern COMMENT = Pattern.compile("(^|[\\s,;" + QUOTES + "])[#%].*");
     private static final Pattern SEMICOLON_COMMENT =
             Pattern.compile("\\s;(?!\\s*--(?:override|member)).*");
@@ -37,11 +38,17 @@ final class Cells {
     /// The words before any comment. Spaces, tabs, commas and semicolons separate them. A semicolon
     /// after a space starts a comment, unless one also separates the first two words.
     static List<String> words(String line) {
-        String text = COMMENT.matcher(line).replaceFirst("");
-        if (!SEMICOLON_SEPARATES.matcher(text).lookingAt()) {
+        // Searching for a character is much faster than for a pattern, and most lines have none.
+        boolean mayHaveComment = line.contains("#") || line.contains("%");
+        String text = mayHaveComment ? COMMENT.matcher(line).replaceFirst("") : line;
+        if (text.contains(";") && !SEMICOLON_SEPARATES.matcher(text).lookingAt()) {
             text = SEMICOLON_COMMENT.matcher(text).replaceFirst("");
         }
-        return WORD.matcher(text).results().map(MatchResult::group).toList();
+        List<String> words = new ArrayList<>();
+        for (var tokens = new StringTokenizer(text, SEPARATORS); tokens.hasMoreTokens(); ) {
+            words.add(tokens.nextToken());
+        }
+        return words;
     }
 
     /// The cells of CSV, without the spaces and quotation marks around them.

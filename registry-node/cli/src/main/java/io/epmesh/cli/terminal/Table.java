@@ -2,6 +2,7 @@ package io.epmesh.cli.terminal;
 
 import io.epmesh.base.network.Addresses;
 import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,6 +34,8 @@ public final class Table {
             }
         }
         boolean empty = rows.size() == 1;
+        // The terminal's stream would flush each line.
+        PrintWriter buffered = new PrintWriter(out, false, out.charset());
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < widths.length; i++) {
@@ -41,13 +44,18 @@ public final class Table {
                     line.append(row.get(i)).repeat(' ', width - length(row.get(i))).append(GAP);
                 }
             }
-            out.println(line.toString().stripTrailing());
+            buffered.println(line.toString().stripTrailing());
         }
+        buffered.flush();
     }
 
     /// Makes text from the network safe for a terminal, and its IPv6 addresses short.
     public static String printable(String text) {
-        return Addresses.compressAll(text).replaceAll("\\p{Cc}", "?");
+        char[] characters = Addresses.compressAll(text).toCharArray();
+        for (int i = 0; i < characters.length; i++) {
+            characters[i] = Character.isISOControl(characters[i]) ? '?' : characters[i];
+        }
+        return new String(characters);
     }
 
     private static int length(String cell) {

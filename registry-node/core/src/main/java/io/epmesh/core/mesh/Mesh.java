@@ -16,12 +16,14 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.names.ResolvedHost;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.EventHistory;
+import io.epmesh.names.table.MeshTotals;
 import io.epmesh.names.table.NameCounts;
 import io.epmesh.names.watch.NameHistory;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /// The registry as the mesh session and the HTTP interface see it: names, mappings and peers.
 ///
@@ -33,11 +35,16 @@ public interface Mesh {
     /// current table during iteration, so that long lists take no memory.
     ///
     /// @param scope the whole mesh, or this host alone
-    /// @return entries sorted by full name, conflicting ones next to each other
-    Iterator<NodeEntry> names(Scope scope);
+    /// @param wanted selects the names. The entries of other names are not decoded
+    /// @return entries sorted by full name, conflicting ones next to each other. Each name that is
+    ///   not wanted gives an empty element, so that the caller can pause during a long search
+    Iterator<Optional<NodeEntry>> names(Scope scope, Predicate<FullName> wanted);
 
     /// Counts the names of the mesh, without listing them.
     NameCounts counts();
+
+    /// Counts the registrations and mappings of the mesh, without listing them.
+    MeshTotals totals();
 
     /// The current name table and its recent changes. It has the entries that [#lookup] finds for a
     /// full name, except those found through `static-port` rules or alternative host names.

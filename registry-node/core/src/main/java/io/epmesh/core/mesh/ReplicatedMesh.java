@@ -38,7 +38,9 @@ import io.epmesh.names.ResolvedHost;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.EventHistory;
 import io.epmesh.names.table.MappingChanges;
+import io.epmesh.names.table.MeshTotals;
 import io.epmesh.names.table.NameCounts;
+import io.epmesh.names.table.NameIterator;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.names.watch.NameHistory;
 import java.time.Duration;
@@ -54,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -125,20 +128,28 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
-    public Iterator<NodeEntry> names(Scope scope) {
+    public Iterator<Optional<NodeEntry>> names(Scope scope, Predicate<FullName> wanted) {
         return switch (scope) {
             case MESH ->
-                    new LiveIterator<FullName, NodeEntry>(
-                            last -> table().nameAfter(last), name -> table().entries(name));
+                    new SelectedEntries(
+                            new NameIterator(this::table), wanted, it -> table().entries(it));
             case LOCAL ->
-                    new LiveIterator<>(
-                            () -> table().namesHere(), name -> table().entriesHere(name));
+                    new SelectedEntries(
+                            new LiveIterator<FullName, FullName>(
+                                    () -> table().namesHere(), List::of),
+                            wanted,
+                            it -> table().entriesHere(it));
         };
     }
 
     @Override
     public NameCounts counts() {
         return table().counts();
+    }
+
+    @Override
+    public MeshTotals totals() {
+        return table().totals();
     }
 
     @Override

@@ -6,13 +6,16 @@ import io.epmesh.core.mesh.MappingCheck;
 import io.epmesh.core.mesh.Mesh;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.table.NameTable;
+import java.util.Iterator;
 import java.util.concurrent.CompletionStage;
 
 /// Answers the [MappingCalls].
 record MappingHandlers(Mesh mesh) {
     void addTo(Handlers handlers) {
-        handlers.list(MappingCalls.LIST, _ -> mesh.mappings());
+        handlers.list(MappingCalls.LIST, this::list);
         handlers.write(MappingCalls.ADD, (it, log) -> add(it.checked(), log));
         handlers.write(MappingCalls.OVERRIDE, (it, log) -> add(it.checked(), log));
         handlers.add(MappingCalls.REMOVE, this::remove);
@@ -24,6 +27,16 @@ record MappingHandlers(Mesh mesh) {
                 MappingCalls.MEASURE,
                 (it, reply) -> reply.when(mesh.measure(it.checked()), reply::now));
         handlers.add(MappingCalls.CHECK, this::check);
+    }
+
+    private Iterator<MappingEntry> list(MappingCalls.Query query) {
+        NameTable table = mesh.history().table();
+        if (query.node().isPresent()) {
+            return table.mappingsOf(FullName.parse(query.node().get())).values().iterator();
+        }
+        return query.newest() == 0
+                ? mesh.mappings()
+                : table.notableMappings(query.newest()).iterator();
     }
 
     private CompletionStage<WriteOutcome> add(MappingRequest request, ChangeLog log) {

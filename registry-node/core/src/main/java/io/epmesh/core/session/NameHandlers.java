@@ -14,7 +14,9 @@ import io.epmesh.names.watch.NameWatch;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// Answers the [NameCalls].
 record NameHandlers(Mesh mesh) {
@@ -27,6 +29,7 @@ record NameHandlers(Mesh mesh) {
                 .after((node, session) -> session.pendingName(node));
         handlers.add(NameCalls.ENTRIES, this::entries);
         handlers.add(NameCalls.CLUSTER, this::cluster);
+        handlers.now(NameCalls.TOTALS, (_, _) -> mesh.totals());
         handlers.now(NameCalls.RESERVATION, (node, _) -> mesh.isReserved(FullName.parse(node)));
         handlers.now(NameCalls.RESOLVED_HOST, (host, _) -> mesh.resolvedHost(host));
         handlers.add(NameCalls.WATCH, this::watch);
@@ -36,34 +39,60 @@ record NameHandlers(Mesh mesh) {
 
     private void list(NameCalls.Query query, SessionReply<Part<NodeEntry>> reply) {
         Optional<Glob> pattern = query.glob().map(Glob::parse);
+        Predicate<FullName> isSelected = query.selection().map(this::selected).orElse(_ -> true);
         send(
-                mesh.names(query.scope()),
-                entry -> pattern.isEmpty() || pattern.get().matches(entry.node()),
+                mesh.names(
+                        query.scope(),
+                        isSelected.and(it -> pattern.isEmpty() || pattern.get().matches(it))),
                 reply);
     }
 
+    private Predicate<FullName> selected(NameCalls.Selection selection) {
+        Set<FullName> registered =
+                selection.peer().stream()
+                        .flatMap(id ->
+                                mesh.history()
+                                        .table()
+                                        .registrations()
+                                        .filter(it ->
+                                                id.equals(NameCalls.Selection.ANY_PEER)
+                                                        || it.peer().equals(selection.peer())))
+                        .map(NodeEntry::node)
+                        .collect(Collectors.toSet());
+        List<Glob> globs = selection.globs().stream().map(Glob::parse).toList();
+        return name -> registered.contains(name) || Glob.anyMatches(globs, name);
+    }
+
     private void entries(String node, SessionReply<Part<NodeEntry>> reply) {
-        send(mesh.history().table().entries(FullName.parse(node)).iterator(), _ -> true, reply);
+        List<NodeEntry> entries = mesh.history().table().entries(FullName.parse(node));
+        send(entries.stream().map(Optional::of).iterator(), reply);
     }
 
     private void cluster(String glob, SessionReply<Part<NodeEntry>> reply) {
         Glob pattern = Glob.parse(glob);
         send(
-                mesh.history().table().clusterNodes().iterator(),
-                it -> pattern.matches(it.node()),
+                mesh.history()
+                        .table()
+                        .clusterNodes()
+                        .map(it -> Optional.of(it).filter(_ -> pattern.matches(it.node())))
+                        .iterator(),
                 reply);
     }
 
     private static void send(
-            Iterator<NodeEntry> entries,
-            Predicate<NodeEntry> wanted,
-            SessionReply<Part<NodeEntry>> reply) {
+            Iterator<Optional<NodeEntry>> entries, SessionReply<Part<NodeEntry>> reply) {
         reply.parts(
-                new ListParts<NodeEntry, Part<NodeEntry>>(
+                new ListParts<Optional<NodeEntry>, Part<NodeEntry>>(
                         entries,
-                        wanted,
+                        Optional::isPresent,
                         PER_PART,
-                        (more, nodes) -> new Part<>(more, reachable(nodes, reply.session()))));
+                        (more, nodes) ->
+                                new Part<>(
+                                        more,
+                                        nodes.stream()
+                                                .map(it ->
+                                                        reply.session().reachable(it.orElseThrow()))
+                                                .toList())));
     }
 
     private void watch(NameCalls.Watch request, SessionReply<NameUpdate> reply) {
@@ -89,7 +118,8 @@ record NameHandlers(Mesh mesh) {
     /// node to the programs that subscribe.
     private static NameUpdate reachable(NameUpdate update, Session session) {
         List<NodeEntry> nodes =
-                reachable(update.nodes(), session).stream()
+                update.nodes().stream()
+                        .map(session::reachable)
                         .map(it ->
                                 it.with(
                                         it.isDrained()
@@ -97,9 +127,5 @@ record NameHandlers(Mesh mesh) {
                                                 : Optional.empty()))
                         .toList();
         return new NameUpdate(update.kind(), update.more(), update.version(), nodes, update.gone());
-    }
-
-    private static List<NodeEntry> reachable(List<NodeEntry> nodes, Session session) {
-        return nodes.stream().map(session::reachable).toList();
     }
 }

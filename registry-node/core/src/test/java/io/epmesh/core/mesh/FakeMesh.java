@@ -29,6 +29,7 @@ import io.epmesh.names.Scope;
 import io.epmesh.names.events.Event;
 import io.epmesh.names.events.EventHistory;
 import io.epmesh.names.table.CountedNames;
+import io.epmesh.names.table.MeshTotals;
 import io.epmesh.names.table.NameCounts;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.names.watch.NameHistory;
@@ -38,11 +39,14 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
 
 /// A mesh that answers what a test sets, and records what is written.
 public class FakeMesh implements Mesh {
@@ -146,16 +150,30 @@ public class FakeMesh implements Mesh {
     }
 
     @Override
-    public Iterator<NodeEntry> names(Scope scope) {
-        return switch (scope) {
-            case MESH -> listed.get();
-            case LOCAL -> names.stream().filter(n -> n.node().host().equals("h1")).iterator();
-        };
+    public Iterator<Optional<NodeEntry>> names(Scope scope, Predicate<FullName> wanted) {
+        Iterator<NodeEntry> all =
+                switch (scope) {
+                    case MESH -> listed.get();
+                    case LOCAL ->
+                            names.stream().filter(n -> n.node().host().equals("h1")).iterator();
+                };
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(all, 0), false)
+                .map(it -> Optional.of(it).filter(_ -> wanted.test(it.node())))
+                .iterator();
     }
 
     @Override
     public NameCounts counts() {
         return CountedNames.of(names, mappings);
+    }
+
+    @Override
+    public MeshTotals totals() {
+        return new MeshTotals(
+                names.stream().filter(it -> it.peer().isPresent()).count(),
+                names.stream().filter(it -> it.conflicting() && it.winner()).count(),
+                mappings.size(),
+                mappings.stream().filter(it -> !it.conflicts().isEmpty()).count());
     }
 
     @Override

@@ -44,6 +44,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -96,8 +97,28 @@ class ReplicatedMeshTest {
         mesh.register(1, MeshState.verified("a@h1", 1));
         mesh.register(2, MeshState.verified("b@h2", 2));
 
-        assertThat(list(view.names(Scope.MESH))).extracting(NodeEntry::port).containsExactly(1, 2);
-        assertThat(list(view.names(Scope.LOCAL))).extracting(NodeEntry::port).containsExactly(1);
+        assertThat(names(Scope.MESH, "*")).extracting(NodeEntry::port).containsExactly(1, 2);
+        assertThat(names(Scope.LOCAL, "*")).extracting(NodeEntry::port).containsExactly(1);
+    }
+
+    /// The names are read from the table in several steps.
+    @Test
+    void names_withAPattern_hasAnEmptyElementForEachOtherName() {
+        IntStream.range(1, 1_000)
+                .forEach(i -> mesh.map("m%d@h%d".formatted(i, i % 7), "10.0.0.9", i));
+        mesh.register(2, MeshState.verified("m99x@h2", 2_000));
+
+        assertThat(names(Scope.MESH, "m99?@*")).hasSize(11);
+        assertThat(names(Scope.MESH, "*")).extracting(NodeEntry::node).isSorted().hasSize(1_000);
+        assertThat(list(view.names(Scope.MESH, _ -> false)))
+                .hasSize(1_000)
+                .containsOnly(Optional.empty());
+    }
+
+    private List<NodeEntry> names(Scope scope, String glob) {
+        return list(view.names(scope, Glob.parse(glob)::matches)).stream()
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     @Test

@@ -52,7 +52,7 @@ class MeshSessionHandlerTest extends SessionFixture {
         mesh.slowestLink = new RoundTrip(Duration.ofSeconds(1).toNanos());
         welcome();
 
-        for (var call : List.of(PeerCalls.STATUS, MappingCalls.LIST)) {
+        for (var call : List.of(PeerCalls.STATUS, NameCalls.TOTALS)) {
             in(call.encodeRequest(7, Nothing.NOTHING));
             channel.runPendingTasks();
 
@@ -141,6 +141,25 @@ class MeshSessionHandlerTest extends SessionFixture {
     }
 
     @Test
+    void names_withASelection_areThoseOfAnyOfItsGlobs() {
+        welcome();
+
+        assertThat(selected(1, "nobody@*", "*@h2"))
+                .isEqualTo(new Part<>(false, List.of(Samples.MAPPED)));
+        assertThat(selected(2)).isEqualTo(new Part<>(false, List.of()));
+    }
+
+    private Object selected(int number, String... globs) {
+        var selection = new NameCalls.Selection(List.of(globs), Optional.empty());
+        send(
+                number,
+                Request.of(
+                        NameCalls.LIST,
+                        new NameCalls.Query(Scope.MESH, Optional.empty(), Optional.of(selection))));
+        return answer(number);
+    }
+
+    @Test
     void reads_byteByByte_areAnswered() {
         welcome();
         sendByteByByte(
@@ -155,7 +174,7 @@ class MeshSessionHandlerTest extends SessionFixture {
         assertThat(answer(10)).isEqualTo(Optional.empty());
         sendByteByByte(11, Request.of(PeerCalls.LIST));
         assertThat(answer(11)).isEqualTo(new Part<>(false, List.of(Samples.SELF, Samples.SILENT)));
-        sendByteByByte(12, Request.of(MappingCalls.LIST));
+        sendByteByByte(12, Request.of(MappingCalls.LIST, MappingCalls.Query.ALL));
         assertThat(answer(12)).isEqualTo(new Part<>(false, List.of(Samples.MAPPING)));
         sendByteByByte(13, Request.of(PeerCalls.STATUS));
         assertThat(answer(13)).isEqualTo(Samples.DIVERGED);

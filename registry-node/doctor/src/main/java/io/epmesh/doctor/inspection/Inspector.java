@@ -8,6 +8,7 @@ import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.handshake.Cookie;
 import io.epmesh.epmd.handshake.CookieResult;
 import io.epmesh.epmd.handshake.HandshakeResult;
+import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
@@ -21,6 +22,10 @@ import java.util.Optional;
 /// seconds at most. Failure reasons are the system's messages, without the address. Requests to the
 /// peer throw [QueryException] if they get no answer.
 public interface Inspector extends EpmdResolution.Probes {
+
+    /// How many mappings a check of the whole mesh reads.
+    int NEWEST_MAPPINGS = 1_000;
+
     /// Identifies the program at a port of this host.
     PortOccupant atPort(int port);
 
@@ -50,8 +55,11 @@ public interface Inspector extends EpmdResolution.Probes {
     /// Asks the peer at a port of this host for the cuts in force.
     List<RuleEntry> rules(int port);
 
-    /// Asks the peer at a port of this host for all mappings.
+    /// Asks the peer at a port of this host for the [#NEWEST_MAPPINGS], and those with a conflict.
     List<MappingEntry> mappings(int port);
+
+    /// Asks the peer at a port of this host for the mappings of one name.
+    List<MappingEntry> mappings(int port, FullName node);
 
     /// Whether an address belongs to this host.
     boolean isOwn(InetAddress address);
@@ -76,8 +84,12 @@ public interface Inspector extends EpmdResolution.Probes {
     /// Attempts a TLS handshake with a peer's gossip port, with the mesh key if one is given.
     KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile);
 
-    /// Asks the peer at a port of this host for its names.
+    /// Asks the peer at a port of this host for its names. Of the whole mesh, it may leave out the
+    /// names that have only a mapping.
     List<NodeEntry> nodes(int port, Scope scope);
+
+    /// Asks the peer at a port of this host for the entries with one name part, on any host.
+    List<NodeEntry> nodesNamed(int port, String name);
 
     /// Detects whether a node uses TLS. The probe needs no certificate, and leaves no line in the
     /// node's log.

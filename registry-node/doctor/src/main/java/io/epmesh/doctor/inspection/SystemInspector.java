@@ -14,8 +14,11 @@ import io.epmesh.api.config.HostAliases;
 import io.epmesh.api.config.NodePorts;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.report.Readiness;
+import io.epmesh.api.session.MappingCalls;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.api.session.NameCalls;
+import io.epmesh.api.session.NameCalls.Selection;
 import io.epmesh.base.system.HostsLine;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
@@ -30,6 +33,7 @@ import io.epmesh.epmd.handshake.DistributionHandshake;
 import io.epmesh.epmd.handshake.HandshakeResult;
 import io.epmesh.epmd.sockets.Transport;
 import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
@@ -180,13 +184,9 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public boolean isKnown(int port, String name) {
-        return query(
-                port,
-                client ->
-                        name.contains("@")
-                                ? client.lookup(name).isPresent()
-                                : client.names(Scope.MESH, Optional.empty()).stream()
-                                        .anyMatch(entry -> entry.node().name().equals(name)));
+        return name.contains("@")
+                ? query(port, client -> client.lookup(name).isPresent())
+                : !nodesNamed(port, name).isEmpty();
     }
 
     @Override
@@ -245,15 +245,23 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public List<MappingEntry> mappings(int port) {
-        return mappings.computeIfAbsent(port, this::listMappings);
+        var newest = new MappingCalls.Query(Optional.empty(), NEWEST_MAPPINGS);
+        return mappings.computeIfAbsent(port, _ -> listMappings(port, newest));
     }
 
-    private List<MappingEntry> listMappings(int port) {
+    @Override
+    public List<MappingEntry> mappings(int port, FullName node) {
+        return listMappings(port, new MappingCalls.Query(Optional.of(node.toString()), 0)).stream()
+                .filter(it -> it.node().equals(node)) // COMPAT(0.10.0): its peers list all
+                .toList();
+    }
+
+    private List<MappingEntry> listMappings(int port, MappingCalls.Query wanted) {
         return query(
                 port,
                 client -> {
                     client.extendDeadline();
-                    return client.mappings();
+                    return client.list(MappingCalls.LIST, wanted);
                 });
     }
 
@@ -325,17 +333,24 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public List<NodeEntry> nodes(int port, Scope scope) {
-        return scope == Scope.MESH
-                ? meshNodes.computeIfAbsent(port, it -> listNodes(it, scope))
-                : listNodes(port, scope);
+        if (scope == Scope.LOCAL) {
+            return listNodes(port, new NameCalls.Query(scope, Optional.empty()));
+        }
+        var registered = new Selection(List.of(), Optional.of(Selection.ANY_PEER));
+        var wanted = new NameCalls.Query(scope, Optional.empty(), Optional.of(registered));
+        return meshNodes.computeIfAbsent(port, _ -> listNodes(port, wanted));
     }
 
-    private List<NodeEntry> listNodes(int port, Scope scope) {
-        return query(
-                port,
-                client ->
-                        NaturalOrder.byNode(
-                                client.names(scope, Optional.empty()), NodeEntry::node));
+    @Override
+    public List<NodeEntry> nodesNamed(int port, String name) {
+        return listNodes(port, new NameCalls.Query(Scope.MESH, Optional.of(name + "@*"))).stream()
+                .filter(it -> it.node().name().equals(name)) // a name may have a wildcard
+                .toList();
+    }
+
+    private List<NodeEntry> listNodes(int port, NameCalls.Query wanted) {
+        return NaturalOrder.byNode(
+                query(port, client -> client.list(NameCalls.LIST, wanted)), NodeEntry::node);
     }
 
     @Override

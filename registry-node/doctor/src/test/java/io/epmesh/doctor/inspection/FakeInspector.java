@@ -10,6 +10,7 @@ import io.epmesh.epmd.handshake.Cookie;
 import io.epmesh.epmd.handshake.CookieResult;
 import io.epmesh.epmd.handshake.HandshakeResult;
 import io.epmesh.epmd.protocol.NamedPort;
+import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
@@ -179,6 +180,18 @@ public final class FakeInspector implements Inspector {
     @Override
     public List<NodeEntry> nodes(int port, Scope scope) {
         return answer(listed.getOrDefault(scope, List.of()));
+    }
+
+    @Override
+    public List<MappingEntry> mappings(int port, FullName node) {
+        return mappings(port).stream().filter(it -> it.node().equals(node)).toList();
+    }
+
+    @Override
+    public List<NodeEntry> nodesNamed(int port, String name) {
+        return nodes(port, Scope.MESH).stream()
+                .filter(it -> it.node().name().equals(name))
+                .toList();
     }
 
     private <T> T answer(T value) {

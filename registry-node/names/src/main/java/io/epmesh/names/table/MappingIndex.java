@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.SortedMap;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -39,6 +41,25 @@ record MappingIndex(
 
     List<DecodedMapping> decoded(FullName name) {
         return DecodedMapping.of(name, stored(name));
+    }
+
+    long count() {
+        return byName.values().stream().mapToLong(List::size).sum();
+    }
+
+    /// The names whose mappings were written last, in no order.
+    List<FullName> newest(int max) {
+        Queue<Map.Entry<Long, FullName>> kept = new PriorityQueue<>(Map.Entry.comparingByKey());
+        byName.forEach((name, stored) -> {
+            long written = stored.get(0).winner().wallMillis();
+            if (kept.size() < max || written > kept.element().getKey()) {
+                kept.add(Map.entry(written, name));
+            }
+            if (kept.size() > max) {
+                kept.remove();
+            }
+        });
+        return kept.stream().map(Map.Entry::getValue).toList();
     }
 
     /// Builds the next version of the indexes. Used by one thread, once.

@@ -14,4 +14,9 @@ public record NameCounts(Map<Kind, Integer> winners, int conflicts) {
     public NameCounts {
         winners = Map.copyOf(winners);
     }
+
+    /// {@return how many names have a winning entry}
+    public int names() {
+        return winners.values().stream().mapToInt(Integer::intValue).sum();
+    }
 }

@@ -8,7 +8,6 @@ import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
-import io.epmesh.names.LiveIterator;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.HostIs;
@@ -18,7 +17,9 @@ import io.epmesh.names.PublishedNode;
 import io.epmesh.names.PublishedNode.Flag;
 import io.epmesh.names.table.RankedEntry.Ref;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -253,7 +254,7 @@ public final class NameTable {
     }
 
     /// {@return all registrations with exactly this name, including any that [#entries] omits}
-    List<NodeEntry> registrations(FullName name) {
+    public List<NodeEntry> registrations(FullName name) {
         return index.byName().getOrDefault(name, List.of()).stream()
                 .map(RankedEntry::entry)
                 .filter(entry -> entry.peer().isPresent())
@@ -263,9 +264,43 @@ public final class NameTable {
     /// {@return the registrations whose nodes report a state, sorted by name} This visits no
     /// mapping.
     public Stream<NodeEntry> clusterNodes() {
-        return index.byName().keySet().stream()
-                .flatMap(name -> registrations(name).stream())
-                .filter(entry -> entry.cluster().isPresent());
+        return registrations().filter(entry -> entry.cluster().isPresent());
+    }
+
+    /// {@return all registrations, sorted by name} This visits no mapping.
+    public Stream<NodeEntry> registrations() {
+        return index.byName().keySet().stream().flatMap(name -> registrations(name).stream());
+    }
+
+    /// Counts what `epmesh status` shows. This visits only the mappings that may be in conflict.
+    public MeshTotals totals() {
+        List<NodeEntry> entries =
+                index.byName().keySet().stream().flatMap(it -> entries(it).stream()).toList();
+        return new MeshTotals(
+                entries.stream().filter(it -> it.peer().isPresent()).count(),
+                entries.stream().filter(it -> it.conflicting() && it.winner()).count(),
+                mappings.count(),
+                conflictingMappings().count());
+    }
+
+    /// {@return the mappings with concurrent writes that differ}
+    private Stream<MappingEntry> conflictingMappings() {
+        return mappings.concurrent().stream()
+                .flatMap(it -> Stream.ofNullable(snapshot().mappings().get(it)))
+                .flatMap(it -> MappingEntry.of(it, peerHosts()).stream())
+                .filter(it -> !it.conflicts().isEmpty());
+    }
+
+    /// {@return the mappings that have a conflict or are among the newest, sorted by name} This
+    /// decodes no others.
+    public List<MappingEntry> notableMappings(int newest) {
+        return Stream.concat(
+                        conflictingMappings().map(MappingEntry::node),
+                        mappings.newest(newest).stream())
+                .sorted()
+                .distinct()
+                .flatMap(it -> mappingsOf(it).values().stream())
+                .toList();
     }
 
     /// {@return for each local node that a mapping overrides, the port that other hosts are given}
@@ -330,12 +365,7 @@ public final class NameTable {
         Stream<FullName> ofEntries =
                 index.contested().stream()
                         .filter(it -> winner(it).filter(NodeEntry::conflicting).isPresent());
-        Stream<FullName> ofWrites =
-                mappings.concurrent().stream()
-                        .flatMap(it -> Stream.ofNullable(snapshot().mappings().get(it)))
-                        .flatMap(it -> MappingEntry.of(it, peerHosts()).stream())
-                        .filter(it -> !it.conflicts().isEmpty())
-                        .map(MappingEntry::node);
+        Stream<FullName> ofWrites = conflictingMappings().map(MappingEntry::node);
         int conflicts = (int) Stream.concat(ofEntries, ofWrites).distinct().count();
         return new NameCounts(index.winners(), conflicts);
     }
@@ -347,15 +377,33 @@ public final class NameTable {
         return Stream.concat(index.byName().keySet().stream(), mapped).sorted().distinct().toList();
     }
 
-    /// Steps through the names, for a [LiveIterator]. It also returns the `localhost` names that
-    /// only other hosts have mapped, which have no entry.
+    /// The next names in order. They include the `localhost` names that only other hosts have
+    /// mapped, which have no entry.
     ///
-    /// @param last empty for the first name
-    public Optional<FullName> nameAfter(Optional<FullName> last) {
-        Optional<FullName> ranked = LiveIterator.after(last, index.byName().keySet());
-        Optional<FullName> mapped = LiveIterator.after(last, mappings());
-        return ranked.filter(it -> mapped.isEmpty() || it.compareTo(mapped.get()) < 0)
-                .or(() -> mapped);
+    /// @param last empty to begin with the first name
+    List<FullName> namesAfter(Optional<FullName> last, int max) {
+        List<FullName> mapped = firstAfter(last, max, mappings());
+        List<FullName> ranked = firstAfter(last, max, index.byName().keySet());
+        // Most names of a large mesh are mappings, which need no sorting between two others.
+        if (ranked.isEmpty()
+                || (mapped.size() == max && mapped.getLast().compareTo(ranked.getFirst()) < 0)) {
+            return mapped;
+        }
+        return Stream.concat(mapped.stream(), ranked.stream())
+                .sorted()
+                .distinct()
+                .limit(max)
+                .toList();
+    }
+
+    private static List<FullName> firstAfter(
+            Optional<FullName> last, int max, NavigableSet<FullName> all) {
+        List<FullName> first = new ArrayList<>(max);
+        Iterator<FullName> rest = last.map(it -> all.tailSet(it, false)).orElse(all).iterator();
+        while (first.size() < max && rest.hasNext()) {
+            first.add(rest.next());
+        }
+        return first;
     }
 
     /// {@return the names that have an entry of this host, in order}

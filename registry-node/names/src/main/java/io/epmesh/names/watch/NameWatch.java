@@ -2,8 +2,8 @@ package io.epmesh.names.watch;
 
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
-import io.epmesh.names.LiveIterator;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.table.NameIterator;
 import io.epmesh.names.watch.NameUpdate.Kind;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -87,8 +87,7 @@ public final class NameWatch {
                         new Batch(
                                 Kind.SNAPSHOT,
                                 now.version(),
-                                new LiveIterator<FullName, FullName>(
-                                        last -> newest.get().table().nameAfter(last), List::of)));
+                                new NameIterator(() -> newest.get().table())));
     }
 
     /// Builds the next batch of changes. It merges as many consecutive versions as fit into one

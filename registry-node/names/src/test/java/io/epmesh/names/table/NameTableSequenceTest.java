@@ -8,7 +8,6 @@ import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
-import io.epmesh.names.LiveIterator;
 import io.epmesh.names.MappingValue;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
@@ -16,6 +15,7 @@ import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PublishedNode;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,8 +158,9 @@ class NameTableSequenceTest {
                 .as(when)
                 .isSorted()
                 .isEqualTo(table.names());
-        assertThat(new LiveIterator<FullName, NodeEntry>(table::nameAfter, table::entries))
-                .toIterable()
+        List<NodeEntry> iterated = new ArrayList<>();
+        new NameIterator(() -> table).forEachRemaining(it -> iterated.addAll(table.entries(it)));
+        assertThat(iterated)
                 .as(when)
                 .containsExactlyElementsOf(
                         table.names().stream().flatMap(it -> table.entries(it).stream()).toList());

@@ -59,6 +59,24 @@ class NameTableTest {
     }
 
     @Test
+    void totals_countRegistrationsMappingsAndConflicts() {
+        mesh.register(2, verified("a@h2", 9002));
+        mesh.register(3, verified("b@h3", 9003));
+        mesh.map("b@h3", "10.0.0.9", 1);
+        mesh.map("c@h9", "10.0.0.9", 2);
+
+        assertThat(mesh.table(1).totals()).isEqualTo(new MeshTotals(2, 1, 2, 0));
+    }
+
+    @Test
+    void notableMappings_areAtMostTheGivenNumber() {
+        List.of("a@h9", "b@h9", "c@h9").forEach(it -> mesh.map(it, "10.0.0.9", 1));
+
+        assertThat(mesh.table(1).notableMappings(2)).hasSize(2);
+        assertThat(mesh.table(1).notableMappings(4)).hasSize(3);
+    }
+
+    @Test
     void lookup_underAnotherHostName_findsAssumedNodesOnly() {
         mesh.register(2, assumed("a@h2", 9002));
         mesh.register(2, verified("b@h2", 9003));

@@ -12,6 +12,7 @@ import io.epmesh.api.report.Status;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.core.mesh.ChangeLog;
 import io.epmesh.core.mesh.Mesh;
+import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /// Passes each request to its resource. Thread-safe.
 final class Api {
@@ -184,9 +186,8 @@ final class Api {
                                             HttpResponseStatus.OK,
                                             text.getBytes(UTF_8),
                                             PROMETHEUS_TEXT));
-            case "/api/v1/names" -> done(names(mesh.names(scope(query)), query));
-            case "/api/v1/cluster" ->
-                    done(names(mesh.history().table().clusterNodes().iterator(), query));
+            case "/api/v1/names" -> done(names(mesh.names(scope(query), match(query))));
+            case "/api/v1/cluster" -> done(cluster(match(query)));
             case "/api/v1/peers" ->
                     done(Reply.list("peers", mesh.peers(), _ -> true, MeshJson::peer));
             case "/api/v1/mappings" ->
@@ -242,13 +243,21 @@ final class Api {
         return Reply.ok(out -> StatusJson.write(out, monitoring.meshName(), status, own, orphaned));
     }
 
-    private Reply names(Iterator<NodeEntry> all, Map<String, List<String>> query) {
-        Optional<Glob> glob = parameter(query, "match").map(Glob::parse);
+    private static Predicate<FullName> match(Map<String, List<String>> query) {
+        return Glob.parse(parameter(query, "match").orElse("*"))::matches;
+    }
+
+    private Reply cluster(Predicate<FullName> wanted) {
+        Iterator<NodeEntry> nodes = mesh.history().table().clusterNodes().iterator();
+        return Reply.list("names", nodes, it -> wanted.test(it.node()), MeshJson::node);
+    }
+
+    private static Reply names(Iterator<Optional<NodeEntry>> entries) {
         return Reply.list(
                 "names",
-                all,
-                (NodeEntry entry) -> glob.isEmpty() || glob.get().matches(entry.node()),
-                MeshJson::node);
+                entries,
+                Optional::isPresent,
+                (json, it) -> MeshJson.node(json, it.orElseThrow()));
     }
 
     private CompletionStage<Reply> node(String node) {

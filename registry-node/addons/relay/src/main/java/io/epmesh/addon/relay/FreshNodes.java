@@ -56,7 +56,8 @@ final class FreshNodes {
     CompletionStage<RuleResult> run(Function<Set<NodeEntry>, CompletionStage<RuleResult>> attempt) {
         Instant recently = Instant.ofEpochMilli(wallMillis.getAsLong()).minus(NAME_TIMEOUT);
         Set<NodeEntry> fresh =
-                names.get().entries().stream()
+                names.get()
+                        .registrations()
                         .filter(it ->
                                 it.hostIs() == NodeEntry.HostIs.ASSUMED
                                         && it.mayProbe()

@@ -74,7 +74,7 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
     /// The unreachable peers that have a relay and own a matching node. They may still carry
     /// cables, but do not receive the rule.
     private Stream<PeerId> orphanedRelays(List<NodePattern> patterns) {
-        return names.entries().stream()
+        return names.registrations()
                 .filter(it -> it.state() == NodeEntry.State.ORPHANED)
                 .filter(it -> !matching(patterns, it.node().toString()).isEmpty())
                 .flatMap(it -> it.peer().stream())

@@ -154,7 +154,9 @@ final class HostsKeeper {
     /// the mesh.
     void tick() {
         checks.repeatOldest();
-        update();
+        if (!updates.isPending()) {
+            update();
+        }
     }
 
     void resolveAgain(String host) {

@@ -113,6 +113,7 @@ public final class HostsSelection {
 
     private final Map<String, HostNodes> nodesByName = new HashMap<>();
     private final Map<String, List<PeerId>> peersByName = new HashMap<>();
+    private final Map<String, Optional<HostLocation>> locations = new HashMap<>();
     private final Set<InetAddress> peerAddresses = new HashSet<>();
     private final Map<PeerId, List<String>> hostPartsByOwner = new HashMap<>();
 
@@ -441,10 +442,13 @@ public final class HostsSelection {
     }
 
     private Optional<HostLocation> locate(String key) {
-        return HostLocator.locate(
-                peersByName.getOrDefault(key, List.of()),
-                nodesByName.getOrDefault(key, HostNodes.NONE),
-                mesh.table());
+        return locations.computeIfAbsent(
+                key,
+                _ ->
+                        HostLocator.locate(
+                                peersByName.getOrDefault(key, List.of()),
+                                nodesByName.getOrDefault(key, HostNodes.NONE),
+                                mesh.table()));
     }
 
     private Answer resolves(String name) {

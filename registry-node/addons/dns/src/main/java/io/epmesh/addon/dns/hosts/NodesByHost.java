@@ -39,7 +39,9 @@ final class NodesByHost {
         }
         for (String host : hosts) {
             HostNodes now = HostNodes.of(table, host);
-            if (!now.equals(nodes.getOrDefault(host, HostNodes.NONE))) {
+            HostNodes before = nodes.getOrDefault(host, HostNodes.NONE);
+            // The sizes differ during an import, and comparing the entries is slow.
+            if (now.mapped().size() != before.mapped().size() || !now.equals(before)) {
                 nodes = now.isEmpty() ? nodes.minus(host) : nodes.plus(host, now);
                 hasChanged = true;
             }

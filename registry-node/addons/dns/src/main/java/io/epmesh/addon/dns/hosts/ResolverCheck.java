@@ -8,6 +8,7 @@ import io.epmesh.core.lookup.HostLocation;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The inputs of the hosts file other than the mesh. These checks use the system's resolver as a
 /// node does, so its hosts file, search domains and other sources all count.
@@ -60,6 +61,17 @@ sealed interface ResolverCheck extends BackgroundChecks.Check {
         @Override
         public Result run() {
             return Result.of(hosts.hasEpmd(host));
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof HasEpmd it && host.equals(it.host) && hosts.equals(it.hosts);
+        }
+
+        /// Each selection looks up the checks of all hosts, and hashing all their nodes is slow.
+        @Override
+        public int hashCode() {
+            return host.nodes().getFirst().node().hashCode();
         }
     }
 }
