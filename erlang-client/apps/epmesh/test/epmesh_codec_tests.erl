@@ -21,7 +21,7 @@ requests() ->
         resume => undefined
     },
     [
-        {"names", names},
+        {"names-selected", {names, [<<"a@*">>, <<"*@h2">>], <<"p">>}},
         {"lookup", {lookup, <<"a@h1">>}},
         {"reservation", {reservation, <<"a@h1">>}},
         {"entries", {entries, <<"a@h2">>}},

@@ -142,7 +142,8 @@ subscriber_of_pattern() ->
 
 subscriber_waits() ->
     Tag = make_ref(),
-    {[_Watch], Waiting} = update(epmesh_watch:subscribe({self(), Tag}, [?ALL], opened(true))),
+    {[], Early} = update(epmesh_watch:subscribe({self(), Tag}, [?ALL], epmesh_watch:new())),
+    {[_Watch], Waiting} = update(epmesh_watch:opened(true, Early)),
     {[], Part} = deliver(?ALL, snapshot(true, {1, 5}, [<<"a@h">>]), Waiting),
     ?assertEqual(none, reply(Tag)),
     {[], Filled} = deliver(?ALL, snapshot(false, {1, 5}, [<<"b@h">>]), Part),

@@ -168,11 +168,8 @@ has_epmd(Peer, Outage) ->
 -spec beside_mappings(Node :: binary()) -> {ok, inet:ip_address(), inet:port_number()} | error.
 beside_mappings(Node) ->
     [_Name, Host] = binary:split(Node, <<"@">>),
-    Mapped = [
-        At
-     || [_ | _] = Entries <- [epmesh_directory:names([<<"*@", Host/binary>>])],
-        #{source := mapping, address := At} <- Entries
-    ],
+    Entries = epmesh_directory:names_at_once([<<"*@", Host/binary>>]),
+    Mapped = [At || #{source := mapping, address := At} <- Entries],
     case lists:usort(Mapped) of
         [Address] when is_tuple(Address) ->
             ask_beside(Node, Address, epmesh_this_host:is_loopback(Address));

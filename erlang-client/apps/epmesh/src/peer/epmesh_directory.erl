@@ -1,7 +1,7 @@
 %% The entries of the mesh: from this node's table if that has the answer, otherwise from the peer.
 -module(epmesh_directory).
 
--export([names/1, names_of_host/2, names_at_peer/1, matching/2]).
+-export([names/1, names_at_once/1, names_of_host/2, names_at_peer/1, matching/2]).
 -export([lookup/1, lookup_at_peer/1, confirmed/1, ask/2, peer/1, peers/1]).
 
 -import(epmesh_times, [ms/1]).
@@ -13,6 +13,15 @@ names(Patterns) ->
     case epmesh_session:has_cached(Patterns) of
         true -> epmesh_names:entries(Patterns);
         false -> names_at_peer(Patterns)
+    end.
+
+%% Like names/1, for a connection that is being set up. If the peer is late, the cache answers.
+-spec names_at_once(epmesh_pattern:patterns()) -> [epmesh_codec:node_info()].
+names_at_once(Patterns) ->
+    Ask = fun() -> epmesh_session:request({names, Patterns, undefined}, ms(current_port)) end,
+    case epmesh_session:has_cached(Patterns) orelse matching(Patterns, Ask()) of
+        Entries when is_list(Entries) -> Entries;
+        _CachedOrLate -> epmesh_names:entries(Patterns)
     end.
 
 %% Like names/1, but always asks the peer.

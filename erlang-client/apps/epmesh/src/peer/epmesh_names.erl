@@ -90,8 +90,11 @@ entries(Patterns) ->
 matching([]) ->
     [];
 matching(Patterns) ->
-    Nodes = ets:select(?NAMES, [{{'$1', '_', '_', '_'}, [], ['$1']}]),
-    [Node || Node <- Nodes, epmesh_pattern:matches(Node, Patterns)].
+    try ets:select(?NAMES, [{{'$1', '_', '_', '_'}, [], ['$1']}]) of
+        Nodes -> [Node || Node <- Nodes, epmesh_pattern:matches(Node, Patterns)]
+    catch
+        error:badarg -> []
+    end.
 
 -spec size() -> non_neg_integer().
 size() ->

@@ -38,7 +38,7 @@
 -record(watches, {
     %% A crashed session may have left any names in the cache, so this starts with all.
     by_pattern = #{?ALL => #watch{}} :: #{pattern() => #watch{}},
-    is_open = false :: boolean(),
+    link = starting :: starting | open | closed,
     is_large = false :: boolean(),
     %% Newest first.
     looked_up = [] :: [binary()],
@@ -64,7 +64,7 @@ opened(IsLarge, #watches{by_pattern = All} = Watches) ->
     ok = epmesh_shared_state:set_current_generation(Generation),
     Watches#watches{
         by_pattern = maps:map(fun(_, Watch) -> not_running(Watch) end, All),
-        is_open = true,
+        link = open,
         is_large = IsLarge,
         generation = Generation
     }.
@@ -79,7 +79,7 @@ next_generation() -> erlang:unique_integer([positive, monotonic]).
 -spec closed(watches()) -> watches().
 closed(Watches) ->
     ok = epmesh_shared_state:set_current_generation(none),
-    release(Watches#watches{is_open = false}).
+    release(Watches#watches{link = closed}).
 
 %% Whether a running watch keeps the cached entry of Node up to date. Any process may call this.
 -spec is_current(Node :: binary()) -> boolean().
@@ -116,9 +116,10 @@ release(#watches{waiting = Waiting} = Watches) ->
     ],
     Watches#watches{waiting = Left}.
 
-is_filling(Patterns, #watches{by_pattern = All, is_open = IsOpen}) ->
+is_filling(Patterns, #watches{by_pattern = All, link = Link}) ->
     Its = maps:values(maps:with([?ALL | Patterns], All)),
-    IsOpen andalso [It || #watch{phase = new, request = R} = It <- Its, R =/= refused] =/= [].
+    New = [It || #watch{phase = new, request = Request} = It <- Its, Request =/= refused],
+    Link =/= closed andalso New =/= [].
 
 %% A lookup has found a name at the peer.
 -spec found(Node :: binary(), watches()) -> watches().
@@ -130,7 +131,7 @@ found(Node, #watches{by_pattern = All, looked_up = Before} = Watches) ->
 
 %% Returns the requests that end and begin watches. Call begun/3 for each that begins one.
 -spec update(watches()) -> {[epmesh_codec:request()], watches()}.
-update(#watches{is_open = false} = Watches) ->
+update(#watches{link = Link} = Watches) when Link =/= open ->
     {[], release(Watches)};
 update(#watches{by_pattern = Before} = Watches) ->
     Wanted = wanted(Watches),
@@ -237,7 +238,7 @@ sweep(_Pattern, Watch) ->
 -spec forget(watches()) -> watches().
 forget(_Watches) ->
     ok = remove(epmesh_names:matching([?ALL])),
-    new().
+    #watches{link = closed}.
 
 remove(Nodes) ->
     epmesh_subscribers:tell([{down, It} || Node <- Nodes, It <- epmesh_names:remove(Node)]).

@@ -242,6 +242,8 @@ request(Number, Request) ->
     {Type, Body} = body(Request),
     <<(byte_size(Body) + 5):32, Type, Number:32, Body/binary>>.
 
+body({names, [Glob], undefined}) ->
+    body({names, Glob});
 body({names, Patterns, Peer}) ->
     Strings = <<<<(string(Pattern))/binary>> || Pattern <- Patterns>>,
     {1, <<0, 0, (length(Patterns)):32, Strings/binary, (optional_string(Peer))/binary>>};

@@ -319,6 +319,15 @@ class MeshCodecTest extends CallTableTest {
         return name.startsWith("add-mapping") && missing == 1;
     }
 
+    /// It is not in the table, because it is a valid request without its selection too.
+    @Test
+    void namesWithASelection_golden_bothWays() throws IOException {
+        var selection = new NameCalls.Selection(List.of("a@*", "*@h2"), Optional.of("p"));
+        var query = new NameCalls.Query(Scope.MESH, Optional.empty(), Optional.of(selection));
+
+        assertGolden("names-selected", Request.of(NameCalls.LIST, query));
+    }
+
     /// The Erlang client's tests have the same values.
     @Test
     void tokenProofs_haveTheKnownValues() {

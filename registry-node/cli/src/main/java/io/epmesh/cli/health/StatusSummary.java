@@ -22,12 +22,16 @@ import io.epmesh.api.session.Nothing;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
 import io.epmesh.names.table.MeshTotals;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The lines with which `status` ends.
@@ -85,7 +89,16 @@ record StatusSummary(
 
     /// Asks the peer for the nodes, mappings and rules of the mesh.
     static List<String> contents(MeshClient client) throws MeshClientException {
-        List<String> lines = new ArrayList<>(totals(client));
+        MeshTotals all = totals(client);
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                line(
+                        "nodes",
+                        all.registered()
+                                + " registered"
+                                + inConflict(all.nameConflicts(), "names")));
+        lines.add(
+                line("mappings", all.mappings() + inConflict(all.mappingConflicts(), "mappings")));
         client.extendDeadline();
         List<RuleEntry> rules = SortedRules.of(new RelayClient(client).cables().rules());
         lines.add(
@@ -103,20 +116,18 @@ record StatusSummary(
         return lines;
     }
 
-    private static List<String> totals(MeshClient client) throws MeshClientException {
+    private static MeshTotals totals(MeshClient client) throws MeshClientException {
         try {
-            MeshTotals all = client.ask(NameCalls.TOTALS, Nothing.NOTHING);
-            return List.of(
-                    line(
-                            "nodes",
-                            all.registered()
-                                    + " registered"
-                                    + inConflict(all.nameConflicts(), "names")),
-                    line(
-                            "mappings",
-                            all.mappings() + inConflict(all.mappingConflicts(), "mappings")));
-        } catch (MeshClientException.Refused _) {
-            return List.of(); // COMPAT(0.10.0): its peers do not know the request
+            return client.ask(NameCalls.TOTALS, Nothing.NOTHING);
+        } catch (MeshClientException.Refused _) { // COMPAT(0.10.0): its peers can only list
+            client.extendDeadline();
+            List<NodeEntry> nodes = client.names(Scope.MESH, Optional.empty());
+            List<MappingEntry> mappings = client.mappings();
+            return new MeshTotals(
+                    nodes.stream().filter(it -> it.peer().isPresent()).count(),
+                    nodes.stream().filter(it -> it.conflicting() && it.winner()).count(),
+                    mappings.size(),
+                    mappings.stream().filter(it -> !it.conflicts().isEmpty()).count());
         }
     }
 

@@ -42,10 +42,14 @@ final class ClientVariables {
             *) export ERL_AFLAGS="-pa ${epmesh_erlang:?}/epmesh/ebin %1$s %2$s${ERL_AFLAGS:+ $ERL_AFLAGS}" ;;
             esac
             export %3$s=interactive
-            # The peer writes this file at its first start. The client works without it.
             epmesh_inetrc=${EPMESH_DATA_DIR:-/var/lib/epmesh}/inetrc
-            if [ -z "${ERL_INETRC-}" ] && [ -r "$epmesh_inetrc" ]; then
-                export ERL_INETRC="$epmesh_inetrc"
+            if [ -r "$epmesh_inetrc" ]; then
+                export ERL_INETRC="${ERL_INETRC:-$epmesh_inetrc}"
+            else
+                # The peer has never run. A node would lack the mesh's host names until its restart.
+                case ${RELEASE_COMMAND-} in
+                start* | daemon*) eval "$("$epmesh_erlang/../../bin/epmesh" env --client)" ;;
+                esac
             fi
             """;
 
