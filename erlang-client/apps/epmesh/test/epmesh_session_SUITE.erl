@@ -17,6 +17,7 @@ all() ->
         reconnect_resumesTheWatch,
         registration_isRenewedWithCreationAndSecret,
         registration_taken_isRefusedAtBootAndRetriedLater,
+        registration_peerFreezes_keepsItsSessionOpen,
         garbage_endsTheSession_notTheNode,
         frameTooLong_endsTheSession,
         busyPeer_isReportedAsLinkDownReason,
@@ -120,6 +121,22 @@ reconnect_resumesTheWatch(_Config) ->
     end,
     ?assertMatch([#{node := <<"b@h">>}], epmesh:names()),
     ok = epmesh:unsubscribe(Ref).
+
+%% A peer that continues would otherwise report that the node has ended.
+registration_peerFreezes_keepsItsSessionOpen(_Config) ->
+    Peer = welcomed(),
+    {ok, 0} = epmesh_epmd:listen_port_please(x, "h"),
+    spawn_link(fun() -> epmesh_epmd:register_node(x, 4711, inet_tcp) end),
+    answer(Peer, element(1, request(Peer, 40)), 168, <<77:32, 32:16, 0:256>>),
+    {{up, Socket}, _} = sys:get_state(epmesh_session),
+
+    epmesh_world:set_timeouts(#{urgent_ping => ?SHORT}),
+    epmesh_world:until(fun() ->
+        ok = epmesh_session:check_soon(),
+        map_get(outage, epmesh:info()) =/= undefined
+    end),
+
+    ?assertMatch({ok, _}, inet:peername(Socket)).
 
 registration_isRenewedWithCreationAndSecret(_Config) ->
     Peer = welcomed(),

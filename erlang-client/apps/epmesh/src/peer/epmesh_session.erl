@@ -57,6 +57,8 @@
     %% The socket of an attempt that got no welcome in time. It stays open until the next attempt,
     %% because data or a close on it shows that the peer has stopped hanging.
     unanswered :: gen_tcp:socket() | undefined,
+    %% The socket of the last session whose peer hung; see close_or_leave_open/3.
+    left_open :: gen_tcp:socket() | undefined,
     %% The monitor of the running epmesh_epmd_query probe, and the number of probes since the last
     %% attempt to open a session.
     probe :: reference() | undefined,
@@ -401,8 +403,8 @@ ping(State, Data) ->
     end.
 
 %% If the link was up, requests fail with `closed`, because the peer may have executed them.
-fail(Cause, {up, _} = State, Data) ->
-    ok = close(State),
+fail(Cause, {up, Socket}, Before) ->
+    Data = close_or_leave_open(Cause, Socket, Before),
     ok = epmesh_peer_choice:lost(Cause),
     go_down({lost, Cause}, closed, Data);
 fail(Cause, State, #data{unanswered = Unanswered} = Data) ->
@@ -428,6 +430,21 @@ go_down(Reason, Failure, #data{retry_ms = Ms} = Data) ->
             wait(ms(plain_retry), probe_epmd, State, Forgetting);
         _ ->
             wait(retry_in(Ms), connect, State, Down#data{retry_ms = min(2 * Ms, ms(last_retry))})
+    end.
+
+%% When a frozen peer continues, it takes a closed session for the end of the node. So the session
+%% stays open, and the peer closes it when the next one takes the registration over. With other
+%% peers to move to, it would keep the node registered twice.
+close_or_leave_open(Cause, Socket, #data{left_open = Earlier} = Data) ->
+    IsRegistered = element(1, epmesh_shared_state:registration()) =/= undefined,
+    case Cause =:= hangs andalso IsRegistered andalso not epmesh_peer_choice:has_others() of
+        true ->
+            _ = [gen_tcp:close(Earlier) || is_port(Earlier)],
+            _ = inet:setopts(Socket, [{active, true}]),
+            Data#data{left_open = Socket};
+        false ->
+            ok = gen_tcp:close(Socket),
+            Data
     end.
 
 close({connecting, _Connector}) -> ok;

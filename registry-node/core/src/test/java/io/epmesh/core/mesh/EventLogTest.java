@@ -50,15 +50,17 @@ class EventLogTest {
     }
 
     @Test
-    void add_logsPeerEventsAtInfo_andNodeEventsAtDebug() {
+    void add_logsPeersAndStartsAtInfo_andOtherNodeEventsAtDebug() {
         log.add(
                 List.of(
                         Draft.of(Kind.PEER_UP).with("host", "h2"),
-                        Draft.of(Kind.REGISTERED).with("node", "{0}@h1")));
+                        Draft.of(Kind.REGISTERED).with("node", "{0}@h1"),
+                        Draft.of(Kind.LISTED).with("node", "b@h2")));
         assertThat(lines)
                 .containsExactly(
                         "INFO peer-up host=h2 id=00000007-1",
-                        "FINE registered node={0}@h1 id=00000007-2");
+                        "INFO registered node={0}@h1 id=00000007-2",
+                        "FINE listed node=b@h2 id=00000007-3");
     }
 
     @Test

@@ -44,21 +44,23 @@ public record Event(EventId id, Instant at, String kind, List<Field> fields) {
     public enum Kind {
         /// This peer has started, or has taken a new identity.
         STARTED(Level.DEBUG),
-        /// A node has registered, or registered again.
-        REGISTERED(Level.DEBUG),
+        /// A node has started.
+        REGISTERED(Level.INFO),
+        /// This peer has learned of a node by meeting its peer. The node may have run for long.
+        LISTED(Level.DEBUG),
         /// A node survived its peer's restart and keeps its registration.
         ADOPTED(Level.DEBUG),
         /// A node has reported its full name, and the host part differs from the assumed one.
         NAMED(Level.DEBUG),
-        /// A node has ended, or its peer has left.
-        LOST(Level.DEBUG),
+        /// A node has ended.
+        LOST(Level.INFO),
         /// The node's peer is dead.
         ORPHANED(Level.DEBUG),
         /// A node that was orphaned or withdrawn is listed normally again, because its peer is
         /// back.
         RETURNED(Level.DEBUG),
-        /// A node of a dead peer was removed from lookups, because it could not be verified to be
-        /// running.
+        /// A node was removed from lookups, and may still run. Its peer has left or is ignored, or
+        /// is dead and the node does not answer either.
         WITHDRAWN(Level.DEBUG),
         /// A node has lacked a connection of its cluster for ten seconds.
         SPLIT(Level.INFO),
@@ -99,8 +101,8 @@ public record Event(EventId id, Instant at, String kind, List<Field> fields) {
             this.level = level;
         }
 
-        /// The level at which events of this kind are logged. It is debug for the starts and stops
-        /// of nodes, and for events that another log message already reports.
+        /// The level at which events of this kind are logged. It is debug for the events of nodes
+        /// that follow from an event of their peer, and for those that another message reports.
         public Level level() {
             return level;
         }

@@ -24,10 +24,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Derives events about peers, nodes and mappings from two successive name tables.
 public final class NameEvents {
+    /// The names of the nodes that the commands of Mix and relx releases, RabbitMQ and ejabberd
+    /// start. A health check would push all other events out.
+    private static final Pattern TOOL =
+            Pattern.compile(
+                    "(rpc|rem|ctl|debug)-[0-9a-f]{4,}-.+|remsh[0-9a-f]+-.+|.+_maint_[0-9a-f]+"
+                            + "|(rabbitmqcli|epmd-starter)-[0-9]+(-.+)?|rabbit_prelaunch_[0-9]+");
+
     private final NameTable before;
     private final NameTable after;
     private final PeerIncarnations incarnations;
@@ -185,16 +193,24 @@ public final class NameEvents {
                 drafts.add(
                         Draft.of(Kind.SPLIT_OVER).with("node", entry.node()).with("now", "gone"));
             }
-            if (phase(after, id.owner()) == Phase.ORPHANED) {
-                drafts.add(of(Kind.WITHDRAWN, entry).with("why", "unreachable"));
-            } else {
-                add(Kind.LOST, entry);
-            }
+            drafts.add(
+                    whyWithdrawn(id.owner())
+                            .map(why -> of(Kind.WITHDRAWN, entry).with("why", why))
+                            .orElseGet(() -> of(Kind.LOST, entry)));
         });
         now.forEach((id, entry) -> registration(id.owner(), old.get(id), entry));
         for (FullName name : after.touched()) {
             addConflictEvent(name, before.entries(name).size(), after.entries(name).size());
         }
+    }
+
+    /// Empty if the node's own peer has removed it.
+    private Optional<String> whyWithdrawn(String owner) {
+        Phase phase = phase(after, owner);
+        if (phase != Phase.LIVING) {
+            return Optional.of(phase == Phase.ORPHANED ? "unreachable" : "peer-left");
+        }
+        return owner(after, owner).filter(OwnerView::quarantined).map(_ -> "peer-quarantined");
     }
 
     private void registration(String owner, @Nullable NodeEntry was, NodeEntry is) {
@@ -249,6 +265,7 @@ public final class NameEvents {
         Set<PeerId> owners = new TreeSet<>(changes.owners());
         owners.addAll(changes.entries().keySet());
         owners.forEach(owner -> addUnlisted(byId, table, owner, changes));
+        byId.values().removeIf(it -> TOOL.matcher(it.node().name()).matches());
         return byId;
     }
 
@@ -294,14 +311,21 @@ public final class NameEvents {
                                     .map(OwnerView::entries)
                                     .filter(all -> all.containsKey(key(after, owner, is.node())))
                                     .isPresent();
-            return Optional.of(adopted ? Kind.ADOPTED : back ? Kind.RETURNED : Kind.REGISTERED);
+            boolean wasWatched =
+                    owner(before, owner)
+                            .filter(it -> it.phase() == Phase.LIVING && !it.quarantined())
+                            .isPresent();
+            Kind ofNew = wasWatched ? Kind.REGISTERED : Kind.LISTED;
+            return Optional.of(adopted ? Kind.ADOPTED : back ? Kind.RETURNED : ofNew);
         }
         if (adopted && was.source() != Source.ADOPTED) {
             return Optional.of(Kind.ADOPTED);
         }
-        if (was.source() != is.source()
-                || was.port() != is.port()
-                || !was.since().equals(is.since())) {
+        // A node registers again after each restart of its peer.
+        boolean isSameNode =
+                was.port() == is.port()
+                        && (was.since().equals(is.since()) || was.creation().equals(is.creation()));
+        if (!isSameNode) {
             return Optional.of(Kind.REGISTERED);
         }
         if (was.state() != is.state()) {

@@ -159,13 +159,36 @@ class NameEventsTest {
     }
 
     @Test
-    void node_survivesPeerRestart_emitsAdoptedThenRegistered() {
+    void node_survivesPeerRestart_emitsOnlyAdopted() {
         mesh.register(1, MeshState.verified("a@h1", 1));
         events();
         mesh.register(1, MeshState.adopted(MeshState.verified("a@h1", 1)));
         assertThat(events()).containsExactly(node("adopted", "a@h1", 1, 1));
         mesh.register(1, MeshState.verified("a@h1", 1));
-        assertThat(events()).containsExactly(node("registered", "a@h1", 1, 1));
+        assertThat(events()).as("it has registered again").isEmpty();
+    }
+
+    @Test
+    void node_ofAPeerThatIsMetOrLeaves_neitherStartsNorEnds() {
+        mesh.describe(2, "10.0.0.2", "h2");
+        mesh.register(2, MeshState.verified("a@h2", 1));
+        assertThat(events()).containsExactly(peer("peer-up"), node("listed", "a@h2", 1, 2));
+
+        assertThat(moves(Phase.LEFT))
+                .containsExactly(
+                        peer("peer-left"), node("withdrawn", "a@h2", 1, 2) + " why=peer-left");
+    }
+
+    @Test
+    void commandsOfReleases_emitNoEvents() {
+        for (String tool : List.of("rpc-0a1f-shop", "rabbitmqcli-217-rabbit", "shop_maint_1f3a")) {
+            mesh.register(1, MeshState.verified(tool + "@h1", 1));
+            assertThat(events()).isEmpty();
+            mesh.unregister(1, tool);
+            assertThat(events()).isEmpty();
+        }
+        mesh.register(1, MeshState.verified("rpc-server@h1", 1));
+        assertThat(events()).containsExactly(node("registered", "rpc-server@h1", 1, 1));
     }
 
     @Test
