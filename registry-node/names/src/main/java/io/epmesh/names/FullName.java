@@ -104,7 +104,7 @@ public record FullName(String name, String host) implements Comparable<FullName>
     }
 
     /// Makes untrusted text safe for a one-line message.
-    private static String quote(String text) {
+    static String quote(String text) {
         StringBuilder quoted = new StringBuilder("'");
         text.codePoints()
                 .limit(80)

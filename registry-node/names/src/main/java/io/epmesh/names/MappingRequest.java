@@ -16,9 +16,13 @@ public record MappingRequest(
     private static final Pattern SHORT_ADDRESS = Pattern.compile("[0-9]{1,10}(\\.[0-9]+){0,2}");
 
     public MappingRequest {
-        // The host must be valid as the host part of a name.
-        value = value.withHost(value.host().map(it -> new FullName("x", it).host()));
-        value.host().ifPresent(it -> refuseShortAddress("host", it));
+        value.host().ifPresent(MappingRequest::checkHost);
+        // A backup may have any address that an earlier release has accepted.
+        if (address.isEmpty() && value.host().filter(MappingRequest::isWildcard).isPresent()) {
+            throw new IllegalArgumentException(
+                    "host: '%s' is where a node listens on all addresses (expected: one of them)"
+                            .formatted(value.host().get()));
+        }
         address = address.map(MappingRequest::canonical);
         Ranges.check("port", value.port(), 1, 0xffff);
         target = target.map(MappingRequest::checked);
@@ -63,6 +67,21 @@ public record MappingRequest(
     public static boolean isShortAddress(String host) {
         // An import checks each address several times, and the pattern is slow.
         return !Addresses.isDottedQuad(host) && SHORT_ADDRESS.matcher(host).matches();
+    }
+
+    private static void checkHost(String host) {
+        boolean hasPort = host.indexOf(':') >= 0 && host.indexOf(':') == host.lastIndexOf(':');
+        if (hasPort || FullName.read("x@" + host).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "host: %s (expected: a name or an address, without a port or white space)"
+                            .formatted(FullName.quote(host)));
+        }
+        refuseShortAddress("host", host);
+    }
+
+    private static boolean isWildcard(String host) {
+        return (host.startsWith("0") || host.startsWith(":"))
+                && Addresses.parse(host).filter(InetAddress::isAnyLocalAddress).isPresent();
     }
 
     private static void refuseShortAddress(String what, String text) {

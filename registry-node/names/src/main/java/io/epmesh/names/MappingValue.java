@@ -15,10 +15,6 @@ public record MappingValue(Optional<String> host, int port, boolean override, bo
         this(host, port, override, false);
     }
 
-    public MappingValue withHost(Optional<String> other) {
-        return new MappingValue(other, port, override, member);
-    }
-
     /// A type that holds a value, with shortcuts to its fields.
     public interface Holder {
         MappingValue value();

@@ -1,5 +1,7 @@
 package io.epmesh.cli.mappings;
 
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -25,6 +27,9 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
 
     private static final Pattern PORT_CELL = Pattern.compile("[;:][0-9]++\\s*+(;|$)");
     private static final Pattern TRAILING_COMMENT = Pattern.compile("\\s[#%;]");
+    private static final Pattern PORT_TITLE =
+            Pattern.compile("(?<!\\p{L})(?i:port)|(?<=\\p{Ll})Port");
+    private static final Pattern DECIMAL = Pattern.compile("^([0-9]+)[.,]00?$");
     private static final Pattern MAY_BE_HOST = Pattern.compile("(?![0-9]+$)\\[?[\\w:][\\w.:\\]-]+");
 
     /// Parses a line as a header, if it names a column for the node and one for its host or port.
@@ -111,7 +116,12 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
             }
         }
         // A spreadsheet may format the port as a decimal number.
-        fields.computeIfPresent(Column.PORT, (_, it) -> it.replaceFirst("^([0-9]+)[.,]00?$", "$1"));
+        fields.computeIfPresent(Column.PORT, (_, it) -> DECIMAL.matcher(it).replaceFirst("$1"));
+        for (int i = 0; i < Math.min(cells.size(), columns.size()); i++) {
+            if (columns.get(i) == Column.UNKNOWN && !fields.containsValue(cells.get(i))) {
+                checkNoEndpoint(names.get(i), cells.get(i));
+            }
+        }
         return fields;
     }
 
@@ -176,6 +186,26 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
                                     + " calls that column host, or note to ignore it)")
                             .formatted(cell, name, line));
         }
+    }
+
+    /// Rejects an unknown column with another address or port, which may be the one that is meant.
+    private void checkNoEndpoint(String name, String cell) {
+        boolean isPort = PORT_TITLE.matcher(name).find() && cell.matches("[0-9]{1,5}");
+        if (isPort
+                || Addresses.parse(cell).isPresent()
+                || HostPort.parseAddress(cell).isPresent()) {
+            throw new IllegalArgumentException(
+                    ("'%.80s' in the column '%.40s' may be the node's %s (expected: the header in"
+                                    + " line %4$d calls that column %3$s, or note to ignore it)")
+                            .formatted(cell, name, isPort ? "port" : "address", line));
+        }
+    }
+
+    /// Whether a line has a node's name in the column for it, and further cells.
+    boolean looksLikeRow(String text) {
+        String[] cells = text.split(Pattern.quote(String.valueOf(separator)), -1);
+        int node = columns.indexOf(Column.NODE);
+        return cells.length > Math.max(node, 1) && cells[node].strip().matches("[^\\s@]++@\\S+");
     }
 
     private boolean hasHost() {

@@ -19,6 +19,7 @@ final class MappingList {
     private static final String FORM = "NODE [HOST:]PORT [--override] [--member]";
     private static final int MAX_LINE_LENGTH = 65_536;
     private static final int MAX_LINES_OF_A_ROW = 100;
+    private static final int MAX_LINES_OF_A_HEADER = 10;
 
     /// Enough for the most mappings, with a comment and an empty line for each.
     private static final int MAX_LINES = 4 * Limits.MAPPINGS;
@@ -77,10 +78,12 @@ final class MappingList {
         }
         next = afterTitles();
         while (next < lines.size() && !file.isRefused()) {
-            String line = lines.get(next++);
+            int start = next++;
+            String line = lines.get(start);
             String position = Integer.toString(next);
-            Optional<ListHeader> found = ListHeader.of(line, next);
+            Optional<ListHeader> found = headerAt(start);
             if (found.isPresent()) {
+                next = endOfQuotes(start);
                 header = found.get();
                 header.error().ifPresent(it -> file.errors().add(new Diagnostic(position, it)));
             } else if (!LAYOUT.matcher(line).matches()) {
@@ -100,7 +103,7 @@ final class MappingList {
         int titles = 0;
         for (int i = 0; i < lines.size() && titles < MAX_TITLES; i++) {
             String line = lines.get(i);
-            if (ListHeader.of(line, i + 1).isPresent()) {
+            if (headerAt(i).isPresent()) {
                 return i;
             }
             if (!isComment(line)
@@ -110,6 +113,26 @@ final class MappingList {
             titles += isComment(line) ? 0 : 1 + line.length() / TITLE_LENGTH;
         }
         return 0;
+    }
+
+    /// A spreadsheet quotes a title that has a line break.
+    private Optional<ListHeader> headerAt(int start) {
+        return ListHeader.of(String.join(" ", lines.subList(start, endOfQuotes(start))), start + 1);
+    }
+
+    /// The index after the line that closes a header's quotation marks. A header has no node name.
+    private int endOfQuotes(int start) {
+        long quotes = 0;
+        for (int i = start; i < Math.min(lines.size(), start + MAX_LINES_OF_A_HEADER); i++) {
+            if (lines.get(i).contains("@") || isComment(lines.get(start))) {
+                break;
+            }
+            quotes += lines.get(i).chars().filter(it -> it == '"').count();
+            if (quotes % 2 == 0) {
+                return i + 1;
+            }
+        }
+        return start + 1;
     }
 
     private static boolean isComment(String text) {
@@ -138,7 +161,16 @@ final class MappingList {
             }
             row += " " + lines.get(end++);
         }
+        int first = next;
         next = end;
+        for (int i = first; i < end; i++) {
+            if (table.looksLikeRow(lines.get(i))) {
+                throw new IllegalArgumentException(
+                        ("a cell starts with \" and includes line %d, which looks like a row"
+                                        + " (expected: no stray quotation marks, or \"\" for one in a quoted cell)")
+                                .formatted(i + 1));
+            }
+        }
         return row;
     }
 

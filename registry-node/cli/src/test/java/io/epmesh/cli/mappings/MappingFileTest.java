@@ -140,6 +140,34 @@ class MappingFileTest {
                 .contains("too long");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "node,hostname,private_ip,port~app@db1,db1,10.0.0.8,9100 | column 'private_ip'",
+                "node,host,port,dist_port~app@db1,db1,22,9100 | column 'dist_port'",
+                "node,port,note~app@db1,1,\"a~b@db1,2,b~c@db1,3,c\" | line 3, which looks like a row",
+                "app@db1 0.0.0.0:9100 | all addresses"
+            })
+    void parse_ambiguousRow_isRefused(String lines, String error) throws IOException {
+        assertThat(MappingFile.parse(lines.replace('~', '\n')).errors())
+                .singleElement()
+                .asString()
+                .contains(error);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"Node\nname\",Address,\"Port\r\n(TCP)\"\napp@db1,10.0.0.8,9100",
+                "node,host,port,note\napp@db1,10.0.0.8,9100,\"ask\nops@example.com about 42\"",
+                "id,node,host,port,support,old_ip\n7,app@db1,10.0.0.8,9100,24,10.0.0.8"
+            })
+    void parse_lineBreaksInCellsOrHarmlessColumns_areAccepted(String text) throws IOException {
+        assertThat(read(text)).containsExactly(at("10.0.0.8"));
+    }
+
     @Test
     void parse_hugeJsonEntry_isRefusedBeforeItIsRead() throws IOException {
         String text = "[{\"items\":[" + "{\"a\":1},".repeat(200_000) + "{}]}]";
