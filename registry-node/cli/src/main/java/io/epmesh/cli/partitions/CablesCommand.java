@@ -17,12 +17,15 @@ import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terms;
 import io.epmesh.names.NaturalOrder;
+import io.epmesh.names.PeerEntry;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// The command `cables`.
 public record CablesCommand(PeerOptions peer) implements Command {
@@ -46,16 +49,37 @@ public record CablesCommand(PeerOptions peer) implements Command {
     public int run() throws IOException {
         return peer.query(client -> {
             CableList list = new RelayClient(client).cables();
-            List<PeerRef> orphaned = Status.orphaned(client.peers().iterator());
+            List<PeerEntry> peers = client.peers();
+            List<PeerRef> orphaned = Status.orphaned(peers.iterator());
             switch (peer.format) {
-                case TABLE -> print(list, orphaned);
+                case TABLE -> print(list, orphaned, silentRelays(list, peers));
                 case JSON -> peer.json(out -> CableJson.cables(out, list, orphaned));
             }
             return ExitCode.OK;
         });
     }
 
-    static Table table(List<RuleEntry> entries) {
+    private static List<PeerEntry> silentRelays(CableList list, List<PeerEntry> peers) {
+        return peers.stream()
+                .filter(it -> it.relayPort() != 0)
+                .filter(it ->
+                        it.state() == PeerEntry.State.ORPHANED
+                                || list.silent().stream()
+                                        .anyMatch(label -> label.contains(it.id())))
+                .toList();
+    }
+
+    /// The silent peers that have not been heard since a rule was made.
+    private static String unconfirmed(RuleEntry rule, List<PeerEntry> silent) {
+        Duration age = Duration.between(rule.when(), Instant.now());
+        return silent.stream()
+                .filter(it -> it.lastHeard().filter(time -> time.compareTo(age) < 0).isEmpty())
+                .map(PeerEntry::name)
+                .collect(Collectors.joining(","));
+    }
+
+    /// @param silent the peers with a relay that do not answer
+    static Table table(List<RuleEntry> entries, List<PeerEntry> silent) {
         Table rules =
                 new Table(
                         "ONE",
@@ -65,7 +89,8 @@ public record CablesCommand(PeerOptions peer) implements Command {
                         "TIME LEFT",
                         "BY",
                         "WHEN",
-                        "RULE");
+                        "RULE",
+                        "UNCONFIRMED BY");
         for (RuleEntry cut : SortedRules.of(entries)) {
             List<String> sides = SortedRules.sides(cut);
             boolean isLowFirst = sides.getFirst().equals(cut.pair().low().toString());
@@ -77,7 +102,8 @@ public record CablesCommand(PeerOptions peer) implements Command {
                     cut.remaining().map(CablesCommand::seconds).orElse("ever"),
                     cut.writer(),
                     cut.when().truncatedTo(ChronoUnit.SECONDS).toString(),
-                    cut.rule().toString());
+                    cut.rule().toString(),
+                    unconfirmed(cut, silent));
         }
         return rules;
     }
@@ -116,9 +142,9 @@ public record CablesCommand(PeerOptions peer) implements Command {
         return cables;
     }
 
-    private void print(CableList list, List<PeerRef> orphaned) {
+    private void print(CableList list, List<PeerRef> orphaned, List<PeerEntry> silentRelays) {
         PrintStream out = peer.terminal().out();
-        Table rules = table(list.rules());
+        Table rules = table(list.rules(), silentRelays);
         if (list.rules().isEmpty()) {
             out.println("nothing is cut or slowed");
         } else {

@@ -16,7 +16,9 @@ import io.epmesh.cli.terminal.Table;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The operands and options that `cut`, `slow` and `partition` share.
@@ -109,9 +111,14 @@ final class RuleOptions {
         if (pairs == 0) {
             return "cut nothing: any two of these nodes share a group";
         }
-        long idle =
+        Set<List<String>> withoutCable =
                 result.warnings().stream()
                         .filter(it -> it.kind() == RuleResult.RuleWarning.Kind.NO_CABLE)
+                        .map(it -> List.of(it.one(), it.other()))
+                        .collect(Collectors.toSet());
+        long idle =
+                request.links().all().stream()
+                        .filter(it -> withoutCable.contains(List.of("" + it.from(), "" + it.to())))
                         .count();
         String time = request.lasts().isPresent() ? "for " + duration : "until fixed";
         if (idle >= pairs) {
@@ -125,7 +132,11 @@ final class RuleOptions {
                 .allMatch(it -> it.from().isName() && it.to().isName())) {
             return Table.printable(
                     "%s %s%s %s"
-                            .formatted(done, idle == 0 ? "" : "part of ", request.links(), time));
+                            .formatted(
+                                    done,
+                                    withoutCable.isEmpty() ? "" : "part of ",
+                                    request.links(),
+                                    time));
         }
         String part = idle == 0 ? "" : (pairs - idle) + " of ";
         return "%s %s%s %s".formatted(done, part, Words.count(pairs, "pair"), time);

@@ -28,7 +28,7 @@ final class RuleReport {
             List<RuleEntry> rules = new RelayClient(client).cables().rules();
             if (!rules.isEmpty()) {
                 terminal.error("the command failed with these cuts in force:");
-                CablesCommand.table(rules).print(terminal.err());
+                CablesCommand.table(rules, List.of()).print(terminal.err());
             }
             List<Event> events =
                     client.events().stream().filter(it -> KINDS.contains(it.kind())).toList();

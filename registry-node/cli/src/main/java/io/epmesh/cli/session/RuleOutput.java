@@ -7,10 +7,13 @@ import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.names.NaturalOrder;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
 import java.io.PrintStream;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,8 +65,49 @@ final class RuleOutput {
                         .filter(it -> it.kind() == RuleWarning.Kind.NO_CABLE)
                         .filter(it -> !targets.contains(it.one()) && !targets.contains(it.other()))
                         .limit(1)
-                        .flatMap(it -> Stream.of(relayAdvice(peer), reconnectAdvice(it))),
+                        .flatMap(it -> noCableAdvice(it, peer)),
                 unknown.stream().limit(1).map(RuleOutput::attributionAdvice));
+    }
+
+    private static Stream<String> noCableAdvice(RuleWarning warning, MeshClient peer) {
+        return cause(warning.one(), peer, true)
+                .or(() -> cause(warning.other(), peer, false))
+                .map(it -> Stream.of(Table.printable(it)))
+                .orElseGet(() -> Stream.of(relayAdvice(peer), reconnectAdvice(warning)));
+    }
+
+    /// Why a side has no cable, if the setting of a relay is not the reason.
+    ///
+    /// @param isFirst a warning names a member that bypasses the relays first
+    private static Optional<String> cause(String side, MeshClient peer, boolean isFirst) {
+        NodePattern pattern = NodePattern.parse(side);
+        try {
+            Optional<NodeEntry> node = pattern.isName() ? peer.lookup(side) : Optional.empty();
+            List<PeerEntry> ofHost =
+                    peer.peers().stream()
+                            .filter(it ->
+                                    node.flatMap(NodeEntry::peer)
+                                            .map(it.id()::equals)
+                                            .orElseGet(() -> it.hosts().contains(pattern.host())))
+                            .filter(it -> it.state() != PeerEntry.State.LEFT)
+                            .toList();
+            if (!ofHost.isEmpty()
+                    && ofHost.stream().allMatch(it -> it.state() == PeerEntry.State.ORPHANED)) {
+                return Optional.of(
+                        "The peer of %s is not answering, so its cables are not known."
+                                .formatted(side));
+            }
+            if (pattern.isName() && node.isEmpty()) {
+                return Optional.of(
+                        "%s is not listed now. The rule applies when it connects.".formatted(side));
+            }
+            return node.filter(it -> isFirst && it.peer().isEmpty() && ofHost.isEmpty())
+                    .map(_ ->
+                            ("%s has no peer, so only the connections that nodes open to it through their own peer's relay can be cut.")
+                                    .formatted(side));
+        } catch (MeshClientException unknown) {
+            return Optional.empty(); // the rule is stored, and the general advice is still true
+        }
     }
 
     private static String relayAdvice(MeshClient peer) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.addon.relay.FakeRelayMesh;
 import io.epmesh.addon.relay.api.CableSamples;
+import io.epmesh.addon.relay.rules.Bandwidth;
+import io.epmesh.addon.relay.rules.RuleRequest;
 import io.epmesh.addon.relay.rules.RuleResult;
 import io.epmesh.api.config.Setting;
 import io.epmesh.cli.Epmesh;
@@ -13,6 +15,7 @@ import io.epmesh.cli.terminal.Timings;
 import io.epmesh.core.session.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +41,29 @@ class CutCommandTest {
                 .contains("will apply")
                 .doesNotContain("--relay");
         assertThat(cut("module", "a@h1", "b@h2", NO_CABLE)).contains("will apply", "--relay all");
+    }
+
+    @Test
+    void cut_missesOneNodeOfAPattern_saysThatItCutAPart() {
+        var missed = new RuleResult.RuleWarning(NO_CABLE.kind(), "a@h1", "*@h2");
+
+        assertThat(cut("all", "h1", "h2", missed)).startsWith("cut part of *@h1 | *@h2");
+    }
+
+    @Test
+    void cut_ofANodeThatHasLeft_advisesNoRelay() {
+        var missed = new RuleResult.RuleWarning(NO_CABLE.kind(), "a@h1", "gone@h1");
+
+        assertThat(cut("module", "a@h1", "gone@h1", missed))
+                .contains("gone@h1 is not listed now")
+                .doesNotContain("--relay");
+    }
+
+    @Test
+    void values_asPeopleWriteThem_areAccepted() {
+        assertThat(RuleRequest.delay("latency", "1.5s")).hasMillis(1_500);
+        assertThat(RuleRequest.lasts("0.5 h")).hasValue(Duration.ofMinutes(30));
+        assertThat(Bandwidth.parse("500 KB/s")).isEqualTo(new Bandwidth(500_000));
     }
 
     private static String cut(

@@ -27,6 +27,10 @@ public final class MappedAddresses {
         return counts.containsKey(address);
     }
 
+    boolean isEmpty() {
+        return counts.isEmpty();
+    }
+
     /// {@return how often an address has lost its last mapping}
     public long removals() {
         return removals;

@@ -437,6 +437,14 @@ public final class NameTable {
         return found;
     }
 
+    /// {@return the wanted names that have a member's mapping}
+    public Stream<FullName> members(Predicate<FullName> wanted) {
+        return (mappings.addresses().isEmpty() ? Stream.<FullName>empty() : mappings().stream())
+                .filter(wanted)
+                .filter(name ->
+                        mappings.decoded(name).stream().anyMatch(it -> it.value().member()));
+    }
+
     public MappedAddresses mappedAddresses() {
         return mappings.addresses();
     }

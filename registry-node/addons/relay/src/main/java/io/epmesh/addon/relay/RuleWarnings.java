@@ -8,6 +8,7 @@ import io.epmesh.addon.relay.rules.NodePair;
 import io.epmesh.addon.relay.rules.RuleRequest;
 import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.names.ClusterState;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
@@ -18,17 +19,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Computes the warnings for a new rule: where it may have no effect, for example because no cable
 /// matches or a relay does not answer.
 record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
+    private static final int MAX_BYPASSING = 20;
+
     /// Returns the warnings, without duplicates.
     List<RuleWarning> warnings() {
         List<RuleWarning> warnings = new ArrayList<>();
         List<NodePattern> patterns = request.links().patterns();
         Set<NodePair> pairs = Set.copyOf(request.links().pairs());
         Set<NodePair> joined = new HashSet<>();
+        Set<String> withCable = new HashSet<>();
         Map<String, List<NodePattern>> byEnd = new HashMap<>();
         for (CableEntry entry : cables.cables()) {
             CableView cable = entry.cable();
@@ -42,6 +47,9 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
                             .filter(pairs::contains)
                             .toList();
             joined.addAll(affected);
+            if (!affected.isEmpty()) {
+                withCable.addAll(List.of(listed(cable.source()), listed(cable.target())));
+            }
             boolean isInDoubt = (affected.isEmpty() && isUnattributed(cable)) || isAmbiguous(cable);
             // Cables from a node carry its real name, but cables to it carry the listed name, whose
             // host part may be assumed. Warn if the patterns match the two names differently.
@@ -65,10 +73,54 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
                                 link.to().toString()));
             }
         }
+        mayBypass(patterns)
+                .filter(it -> !withCable.contains(it.toString()))
+                .flatMap(it -> hiddenByOthers(it, joined))
+                .limit(MAX_BYPASSING)
+                .forEach(warnings::add);
         cables.silent()
                 .forEach(peer -> warnings.add(new RuleWarning(RuleWarning.Kind.SILENT, peer, "")));
         orphanedRelays(patterns).forEach(it -> warnings.add(silent(names, it)));
         return warnings.stream().distinct().toList();
+    }
+
+    /// The matching nodes whose connections need not pass a relay: members without a peer, nodes of
+    /// a peer without a relay, and nodes that report a whole cluster but have no cable at all.
+    private Stream<FullName> mayBypass(List<NodePattern> patterns) {
+        Set<String> ends =
+                cables.cables().stream()
+                        .flatMap(it -> Stream.of(it.cable().source(), it.cable().target()))
+                        .collect(Collectors.toSet());
+        Stream<FullName> registered =
+                names.registrations()
+                        .filter(it -> it.state() == NodeEntry.State.UP && it.port() != 0)
+                        .filter(it ->
+                                !hasRelay(PeerId.parse(it.peer().orElseThrow()))
+                                        || (isWhole(it) && !ends.contains(it.node().toString())))
+                        .map(NodeEntry::node);
+        return Stream.concat(
+                registered,
+                names.members(it -> patterns.stream().anyMatch(pattern -> pattern.matches(it)))
+                        .filter(it -> names.registrations(it).isEmpty()));
+    }
+
+    private static boolean isWhole(NodeEntry node) {
+        return node.cluster().filter(it -> it.kind() == ClusterState.Kind.WHOLE).isPresent();
+    }
+
+    private boolean hasRelay(PeerId peer) {
+        return names.description(peer).filter(it -> it.relayPort() > 0).isPresent();
+    }
+
+    /// A warning for a node without a cable, if the cables of other nodes satisfy its pattern.
+    private Stream<RuleWarning> hiddenByOthers(FullName node, Set<NodePair> joined) {
+        List<NodePattern> own = matching(request.links().patterns(), node.toString());
+        return request.links().all().stream()
+                .filter(link -> joined.contains(link.pair()))
+                .filter(link -> own.contains(link.from()) || own.contains(link.to()))
+                .map(link -> own.contains(link.from()) ? link.to() : link.from())
+                .map(it -> new RuleWarning(RuleWarning.Kind.NO_CABLE, "" + node, "" + it))
+                .limit(1);
     }
 
     /// The unreachable peers that have a relay and own a matching node. They may still carry
@@ -80,8 +132,7 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
                 .flatMap(it -> it.peer().stream())
                 .distinct()
                 .map(PeerId::parse)
-                .filter(peer ->
-                        names.description(peer).filter(it -> it.relayPort() > 0).isPresent());
+                .filter(this::hasRelay);
     }
 
     static RuleWarning silent(NameTable names, PeerId peer) {

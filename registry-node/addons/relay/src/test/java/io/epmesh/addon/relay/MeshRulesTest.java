@@ -246,6 +246,19 @@ class MeshRulesTest {
     }
 
     @Test
+    void cut_againstAll_namesAMemberWithoutACable() {
+        mesh.unregister(1, "c");
+        mesh.mapMember("member@h3", "10.0.0.3", 4);
+        mesh.map("other@h4", "10.0.0.4", 5);
+        relay.mesh =
+                CompletableFuture.completedFuture(
+                        new MeshCables(List.of(cable("b@h2", "a@h1")), List.of()));
+
+        assertThat(done(cut("h2", "*")))
+                .containsExactly(new RuleWarning(Kind.NO_CABLE, "member@h3", "*@h2"));
+    }
+
+    @Test
     void cut_mayHaveNoEffect_returnsWarnings() {
         relay.mesh =
                 CompletableFuture.completedFuture(
@@ -261,8 +274,10 @@ class MeshRulesTest {
                         new RuleWarning(Kind.UNATTRIBUTED, "unknown@h1", "b@h2"),
                         new RuleWarning(Kind.SILENT, "h3 (id)", ""));
         assertThat(done(cut("h1", "h2")))
-                .extracting(RuleWarning::kind)
-                .containsExactly(Kind.SILENT);
+                .as("c@h1 has no relay of its own, and the cable of a@h1 must not hide that")
+                .containsExactly(
+                        new RuleWarning(Kind.NO_CABLE, "c@h1", "*@h2"),
+                        new RuleWarning(Kind.SILENT, "h3 (id)", ""));
         assertThat(outcome(rules.cables()).cables())
                 .extracting(it -> it.peer() + " " + it.cable().source())
                 .containsExactly("h1 b@h2", "h1 unknown@h1", "h1 ?@h1");

@@ -14,7 +14,7 @@ public record Bandwidth(long bytesPerSecond) {
     private static final long MAX = 1_000_000_000;
 
     private static final Pattern RATE =
-            Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,6})?) ?(kB|MB|kbit|Mbit)/s");
+            Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,6})?) ?([kK]B|MB|[kK]bit|Mbit)/s");
 
     public Bandwidth {
         Ranges.check("bandwidth in bytes per second", bytesPerSecond, MIN, MAX);
@@ -35,9 +35,9 @@ public record Bandwidth(long bytesPerSecond) {
     private static long bytes(String number, String unit) {
         long factor =
                 switch (unit) {
-                    case "kB" -> 1_000;
+                    case "kB", "KB" -> 1_000;
                     case "MB" -> 1_000_000;
-                    case "kbit" -> 125;
+                    case "kbit", "Kbit" -> 125;
                     default -> 125_000;
                 };
         return new BigDecimal(number).multiply(BigDecimal.valueOf(factor)).longValue();

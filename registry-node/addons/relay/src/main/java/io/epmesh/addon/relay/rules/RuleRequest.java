@@ -2,7 +2,9 @@ package io.epmesh.addon.relay.rules;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.Ranges;
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +31,8 @@ public record RuleRequest(Links links, Effect effect, boolean oneWay, Optional<D
     /// The maximum duration of a rule, apart from [#EVER].
     public static final Duration MAX_DURATION = Duration.ofDays(365);
 
-    private static final Pattern TIME = Pattern.compile("([0-9]{1,9}) ?(ms|s|m|h|d)");
+    private static final Pattern TIME =
+            Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,3}(?!ms| ms))?) ?(ms|s|m|h|d)");
 
     public RuleRequest {
         if (effect instanceof Effect.Open
@@ -89,14 +92,16 @@ public record RuleRequest(Links links, Effect effect, boolean oneWay, Optional<D
             throw new IllegalArgumentException(
                     "%s: '%s' (expected: %s)".formatted(field, text, expected));
         }
-        long number = Long.parseLong(matcher.group(1));
-        return switch (matcher.group(2)) {
-            case "ms" -> Duration.ofMillis(number);
-            case "s" -> Duration.ofSeconds(number);
-            case "m" -> Duration.ofMinutes(number);
-            case "h" -> Duration.ofHours(number);
-            default -> Duration.ofDays(number);
-        };
+        ChronoUnit unit =
+                switch (matcher.group(2)) {
+                    case "ms" -> ChronoUnit.MILLIS;
+                    case "s" -> ChronoUnit.SECONDS;
+                    case "m" -> ChronoUnit.MINUTES;
+                    case "h" -> ChronoUnit.HOURS;
+                    default -> ChronoUnit.DAYS;
+                };
+        long thousandths = new BigDecimal(matcher.group(1)).movePointRight(3).longValueExact();
+        return unit.getDuration().multipliedBy(thousandths).dividedBy(1_000);
     }
 
     /// {@return the value to store for each pair}

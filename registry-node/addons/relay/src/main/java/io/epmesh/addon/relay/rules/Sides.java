@@ -23,7 +23,8 @@ public record Sides(List<NodePattern> left, List<NodePattern> right) implements 
         right = right.stream().distinct().toList();
         if (left.isEmpty() || right.isEmpty()) {
             throw new IllegalArgumentException(
-                    "sides: %s, %s (expected: at least one node in each)".formatted(left, right));
+                    "sides: the %s has no node (expected: at least one node in each)"
+                            .formatted(left.isEmpty() ? "first" : "second"));
         }
         if (isGroup(left, right)) {
             checkGroup(left);

@@ -69,7 +69,7 @@ class RuleRequestTest {
     void sides_emptyOrTooLarge_areRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Sides.parse(List.of(), List.of("h1")))
-                .withMessageStartingWith("sides: [], [*@h1]");
+                .withMessageStartingWith("sides: the first has no node");
         List<NodePattern> many =
                 IntStream.range(0, 1_001)
                         .boxed()
@@ -81,7 +81,8 @@ class RuleRequestTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-5m", "10", "m", "1.5h", "10  m", "", "forever", "9999999999s"})
+    @ValueSource(
+            strings = {"-5m", "10", "m", "1.5ms", "1,5h", "10  m", "", "forever", "9999999999s"})
     void lasts_malformed_isRefused(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RuleRequest.lasts(text))
