@@ -34,8 +34,7 @@ record Callers(RouteProber prober, Optional<InetSocketAddress> byEpmd, List<Chec
                                     + " with WRONG are fixed.")
                             .formatted(prober.node);
         }
-        Optional<Reply> ordinary =
-                answers.stream().filter(it -> byEpmd.equals(Optional.of(it.at()))).findAny();
+        Optional<Reply> ordinary = answers.stream().filter(it -> isFoundByEpmd(it.at())).findAny();
         String callers =
                 "Nodes with %s can connect to %s from this host"
                         .formatted(requirements(ordinary.orElse(answers.getFirst())), prober.node);
@@ -54,6 +53,15 @@ record Callers(RouteProber prober, Optional<InetSocketAddress> byEpmd, List<Chec
         return callers
                 + ", if they were started after: "
                 + (stopsClient ? withoutClient : Words.CLIENT_LINE);
+    }
+
+    /// A caller with IPv6 gets the same port from the epmd at the name's other address.
+    private boolean isFoundByEpmd(InetSocketAddress at) {
+        boolean isByName =
+                RouteProber.isIpv6(at.getAddress())
+                        && prober.ordinary.hosts().contains(at.getAddress());
+        return byEpmd.filter(it -> it.equals(at) || (isByName && it.getPort() == at.getPort()))
+                .isPresent();
     }
 
     private String requirements(Reply answer) {

@@ -91,8 +91,9 @@ final class NodeCheck {
         }
         addOrdinary(host.result());
         known.entry()
-                .filter(it -> it.peer().isPresent() && !isLocalNode && !isCarried())
-                .flatMap(it -> it.networkChoice(prober.ordinary.hosts()))
+                .filter(it -> it.peer().isPresent() && !isLocalNode)
+                .flatMap(it ->
+                        isCarried() ? relaysNetwork() : it.networkChoice(prober.ordinary.hosts()))
                 .ifPresent(text -> results.add(CheckResult.ok("network", text)));
         EpmdLookup epmd = new EpmdLookup(prober, known, inspector);
         host.address().map(epmd::at).ifPresent(this::addOrdinary);
@@ -117,6 +118,22 @@ final class NodeCheck {
                 known.peer().isPresent() && !hasRemotePeer
                         ? inspector.nodes(prober.epmdPort, Scope.LOCAL)
                         : List.of());
+    }
+
+    /// Says which network the relays use, if the node's name resolves into another.
+    private Optional<String> relaysNetwork() {
+        List<InetAddress> named =
+                prober.ordinary.hosts().stream().filter(it -> !it.isLoopbackAddress()).toList();
+        return known.gossipOfOwner()
+                .map(InetSocketAddress::getAddress)
+                .filter(it -> known.owner().anyMatch(owner -> owner.relayPort() != 0))
+                .filter(it -> !named.isEmpty() && !named.contains(it))
+                .map(it ->
+                        "%s resolves to %s, but the relay carries connections over the peers' network, to %s"
+                                .formatted(
+                                        node.host(),
+                                        Addresses.text(named.getFirst()),
+                                        Addresses.text(it)));
     }
 
     /// The local address at which the Erlang client reaches a node of this host, if it differs from

@@ -113,6 +113,11 @@ final class PortCheck {
                             step,
                             "port %d was not checked: %s".formatted(port, reason),
                             "raise the limit of open files, for example with ulimit -n");
+            case HandshakeResult.Refused _ when answersOverIpv6(at) ->
+                    CheckResult.ok(
+                            step,
+                            "%s answers only over IPv6, so only nodes with -proto_dist inet6_tcp or inet6_tls can connect"
+                                    .formatted(node));
             case HandshakeResult.Refused(String reason) ->
                     CheckResult.wrong(
                             step,
@@ -168,6 +173,20 @@ final class PortCheck {
 
     static String nameFlag(FullName name) {
         return isLong(name) ? "-name" : "-sname";
+    }
+
+    /// Whether a host name has addresses of both families, and the node listens at the IPv6 one.
+    private boolean answersOverIpv6(InetSocketAddress refused) {
+        List<InetAddress> ofName = inspector.resolve(node.host());
+        return !isIpv6(refused.getAddress())
+                && !ofName.stream().allMatch(RouteProber::isIpv6)
+                && ofName.stream()
+                        .filter(RouteProber::isIpv6)
+                        .limit(1)
+                        .anyMatch(it ->
+                                prober.dial(new InetSocketAddress(it, refused.getPort()))
+                                        .identity()
+                                        .isPresent());
     }
 
     /// The advice if the node listens in the other address family.

@@ -67,6 +67,17 @@ final class PortCheckTest {
     }
 
     @Test
+    void refused_nodeListensOnTheIpv6AddressOfItsName_isHealthy() throws IOException {
+        InetSocketAddress six = FakeInspector.at("2001:db8::2", 9100);
+        inspector.hosts.put("h2", PORT.getAddress());
+        inspector.secondAddresses.put("h2", six.getAddress());
+        inspector.handshakes.put(six, NODE);
+
+        assertThat(results().getFirst().isOk()).isTrue();
+        assertThat(results().getFirst().text()).contains("only over IPv6");
+    }
+
+    @Test
     void clearText_onlyAHostWithACertificateGetsANote() throws IOException {
         inspector.handshakes.put(PORT, NODE);
         assertThat(results()).extracting(CheckResult::step).doesNotContain("tls");

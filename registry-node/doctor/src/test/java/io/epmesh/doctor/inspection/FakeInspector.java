@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 
 /// An inspector whose answers a test sets up. Hosts and ports that are not set up are unknown or
 /// unreachable.
@@ -34,6 +35,7 @@ public final class FakeInspector implements Inspector {
     public PortOccupant atPort = new PortOccupant.Nothing("Connection refused");
     public final Map<String, NodeEntry> nodes = new HashMap<>();
     public final Map<String, InetAddress> hosts = new HashMap<>();
+    public final Map<String, InetAddress> secondAddresses = new HashMap<>();
     public final Map<String, InetAddress> meshHosts = new HashMap<>();
     public final Map<String, InetAddress> aliases = new HashMap<>();
     public final List<RuleEntry> rules = new ArrayList<>();
@@ -128,7 +130,10 @@ public final class FakeInspector implements Inspector {
     @Override
     public List<InetAddress> resolve(String host) {
         resolved.add(host);
-        return Optional.ofNullable(hosts.get(host)).stream().toList();
+        return Stream.concat(
+                        Stream.ofNullable(hosts.get(host)),
+                        Stream.ofNullable(secondAddresses.get(host)))
+                .toList();
     }
 
     @Override
