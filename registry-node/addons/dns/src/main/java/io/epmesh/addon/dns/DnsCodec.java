@@ -75,6 +75,22 @@ final class DnsCodec {
         }
     }
 
+    /// The answer FORMERR to a message that [#decode] has rejected; empty if it has no id, or is a
+    /// response itself.
+    static Optional<ByteBuf> formatError(ByteBuf packet) {
+        ByteBuf in = packet.slice();
+        int flags = in.readableBytes() > FLAGS_AT ? in.getUnsignedByte(FLAGS_AT) << Byte.SIZE : 0;
+        if (in.readableBytes() < FLAGS_AT || (flags & RESPONSE) != 0) {
+            return Optional.empty();
+        }
+        int code = DnsResponseCode.FORMERR.intValue();
+        return Optional.of(
+                Unpooled.buffer(HEADER_BYTES)
+                        .writeShort(in.getShort(0))
+                        .writeShort(RESPONSE | (flags & (OPCODE | RECURSION_DESIRED)) | code)
+                        .writeZero(4 * Short.BYTES));
+    }
+
     private static Query query(ByteBuf in) {
         int flags = in.skipBytes(FLAGS_AT).readUnsignedShort();
         int questions = in.readUnsignedShort();

@@ -65,6 +65,11 @@ final class QueryHandler extends SimpleChannelInboundHandler<Object> {
         Optional<Query> query = DnsCodec.decode(message);
         if (query.isEmpty()) {
             malformed.incrementAndGet();
+            DnsCodec.formatError(message)
+                    .map(addressed)
+                    .ifPresent(it -> {
+                        var _ = context.writeAndFlush(it, context.voidPromise());
+                    });
             disconnect(context);
             return;
         }

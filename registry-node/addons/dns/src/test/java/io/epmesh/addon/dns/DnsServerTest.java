@@ -241,6 +241,21 @@ class DnsServerTest {
     }
 
     @Test
+    void malformedQuery_getsFormatError_butAResponseGetsNothing() throws Exception {
+        try (DatagramSocket udp = new DatagramSocket()) {
+            for (String hex : List.of("0001800000010000", "12340100000200000000000000")) {
+                byte[] bytes = HexFormat.of().parseHex(hex);
+                udp.send(new DatagramPacket(bytes, bytes.length, server.address()));
+            }
+            DatagramPacket answer = new DatagramPacket(new byte[100], 100);
+            udp.receive(answer);
+
+            assertThat(HexFormat.of().formatHex(answer.getData(), 0, answer.getLength()))
+                    .isEqualTo("123481010000000000000000");
+        }
+    }
+
+    @Test
     void mutatedQueries_areDroppedOrAnswered() {
         mapMany(3);
         Responder responder = responder(view.publish(), List.of());

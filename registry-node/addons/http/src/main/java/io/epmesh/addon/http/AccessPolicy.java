@@ -78,7 +78,7 @@ sealed interface AccessPolicy {
     }
 
     /// The policy for a port that other hosts can reach. Loopback clients count as local, and other
-    /// clients may only read.
+    /// clients may only read. Anyone may read what the [Monitoring] port serves.
     ///
     /// @param hostNames the values of `host-name`
     /// @param readers which clients may read the mesh
@@ -114,6 +114,9 @@ sealed interface AccessPolicy {
 
         @Override
         public Optional<Reply> rejection(InetAddress client, HttpRequest request) {
+            if (Monitoring.serves(request) && reads(request)) {
+                return Optional.empty();
+            }
             return client.isLoopbackAddress()
                             && local.hosts().violation(request.headers()).isEmpty()
                     ? local.rejection(client, request)
@@ -156,6 +159,10 @@ sealed interface AccessPolicy {
     record Monitoring() implements AccessPolicy {
         private static final Set<String> PATHS = Set.of("/metrics", "/livez", "/readyz");
 
+        static boolean serves(HttpRequest request) {
+            return PATHS.contains(new QueryStringDecoder(request.uri()).rawPath());
+        }
+
         @Override
         public String key() {
             return ConfigurationKey.METRICS.key();
@@ -170,7 +177,7 @@ sealed interface AccessPolicy {
         @Override
         public Optional<Reply> rejection(InetAddress client, HttpRequest request) {
             String path = new QueryStringDecoder(request.uri()).rawPath();
-            return PATHS.contains(path)
+            return serves(request)
                     ? Optional.empty()
                     : Optional.of(
                             Reply.error(

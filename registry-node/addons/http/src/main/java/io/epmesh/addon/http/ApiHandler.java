@@ -6,6 +6,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -27,9 +29,12 @@ import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Date;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests of one connection. Owned by the channel's event loop. Pipelined requests
@@ -43,12 +48,19 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     /// The time allowed for a complete request, from the connect or the end of the last response.
     static final long REQUEST_SECONDS = 30;
 
+    private static final Pattern ABSOLUTE_FORM =
+            Pattern.compile("(?i)http://([!-~&&[^/?#]]++)/?+(.*)");
+
     private final Api api;
     private final EventStreams streams;
     private final AccessPolicy policy;
     private final InetAddress client;
     private final Queue<FullHttpRequest> waiting = new ArrayDeque<>();
     private boolean busy;
+    private boolean isPreparingAnswer;
+
+    /// Whether the client has closed its half of the connection, which withdraws no request.
+    private boolean hasInputEnded;
 
     /// Closes the connection unless a complete request arrives first. Null while one is handled.
     private @Nullable ScheduledFuture<?> deadline;
@@ -111,6 +123,21 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         waiting.clear();
     }
 
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            hasInputEnded = true;
+            if (!busy) {
+                ChannelFuture _ = ctx.close();
+            }
+        }
+    }
+
+    /// Whether an allowed request is waiting for its answer. The metrics can take a second.
+    boolean isPreparingAnswer() {
+        return isPreparingAnswer;
+    }
+
     private void next(ChannelHandlerContext ctx) {
         FullHttpRequest request = busy ? null : waiting.poll();
         if (request != null) {
@@ -129,6 +156,21 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             return;
         }
         supportsChunks = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
+        int hosts = request.headers().getAll(HttpHeaderNames.HOST).size();
+        if (hosts > 1 || (hosts == 0 && supportsChunks)) {
+            reply(
+                    ctx,
+                    Reply.error(
+                            HttpResponseStatus.BAD_REQUEST,
+                            "Host: %d headers (expected: one)".formatted(hosts)),
+                    false);
+            return;
+        }
+        Matcher absolute = ABSOLUTE_FORM.matcher(request.uri());
+        if (absolute.matches()) { // its host replaces the header, see RFC 9112, 3.2.2
+            request.headers().set(HttpHeaderNames.HOST, absolute.group(1));
+            request.setUri("/" + absolute.group(2));
+        }
         if (request.content().isReadable() && !Api.takesBody(request.method())) {
             rejectBody(ctx, "none");
             return;
@@ -147,6 +189,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             stream(ctx, request, keepAlive);
             return;
         }
+        isPreparingAnswer = true;
         String body = request.content().toString(StandardCharsets.UTF_8);
         api.respond(client, method, request.uri(), request.headers(), body)
                 .whenComplete((reply, failure) ->
@@ -206,6 +249,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     private void reply(ChannelHandlerContext ctx, Reply reply, boolean keepAlive) {
+        isPreparingAnswer = false;
         switch (reply.content()) {
             case Reply.Content.Whole(ByteBuf bytes) -> {
                 FullHttpResponse response =
@@ -229,12 +273,18 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     private void setHeaders(HttpResponse response, Reply reply, boolean keepAlive) {
+        response.headers().set(HttpHeaderNames.DATE, date());
         response.headers().set("X-Content-Type-Options", "nosniff");
         response.headers().set("X-Epmesh-Access", allowsWrites ? "write" : "read");
         reply.headers().forEach((name, value) -> response.headers().set(name, value));
         if (!keepAlive) {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         }
+    }
+
+    @SuppressWarnings("JavaUtilDate") // Netty's formatter takes nothing else
+    static String date() {
+        return DateFormatter.format(new Date());
     }
 
     /// Closes the connection or takes the next request, once the response's last write completes.
@@ -251,7 +301,9 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             busy = false;
             body = null;
             next(ctx);
-            if (!busy) {
+            if (!busy && hasInputEnded) {
+                ChannelFuture _ = ctx.close();
+            } else if (!busy) {
                 awaitRequest(ctx);
             }
         });

@@ -15,6 +15,7 @@ import io.epmesh.names.watch.NameWatch;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -72,6 +73,7 @@ final class EventStream extends ChannelInboundHandlerAdapter {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         head.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream")
+                .set(HttpHeaderNames.DATE, ApiHandler.date())
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
                 .set("X-Content-Type-Options", "nosniff")
                 .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
@@ -143,6 +145,14 @@ final class EventStream extends ChannelInboundHandlerAdapter {
             ctx.executor().execute(() -> sendPending(ctx));
         }
         ctx.fireChannelWritabilityChanged();
+    }
+
+    /// A browser that leaves looks like a client that closes only its half, and streams are few.
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            ChannelFuture _ = ctx.close();
+        }
     }
 
     /// Anything that a client sends after its request ends the stream.

@@ -81,6 +81,7 @@ public final class HttpInterface implements AutoCloseable {
                         .group(group)
                         .channelFactory(channels)
                         .option(ChannelOption.SO_REUSEADDR, true)
+                        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childOption(ChannelOption.SO_SNDBUF, MeshSessions.SEND_BUFFER)
                         .childHandler(new Connections())
                         .bind(address)
@@ -122,8 +123,8 @@ public final class HttpInterface implements AutoCloseable {
                 return;
             }
             accepted.add(channel);
-            closeWhenNotAdmitted(channel, client.getAddress());
             ApiHandler handler = new ApiHandler(client.getAddress(), api, streams, policy);
+            closeWhenNotAdmitted(channel, client.getAddress(), handler);
             channel.pipeline()
                     .addLast(new WriteStallTimeout())
                     .addLast(
@@ -137,10 +138,10 @@ public final class HttpInterface implements AutoCloseable {
         /// Periodically checks that the client still has access, and closes the connection if not.
         /// Otherwise an event stream would continue after `epmesh forget` has removed the client's
         /// host.
-        private void closeWhenNotAdmitted(Channel channel, InetAddress client) {
+        private void closeWhenNotAdmitted(Channel channel, InetAddress client, ApiHandler handler) {
             Runnable review =
                     () -> {
-                        if (!policy.admits(client)) {
+                        if (!policy.admits(client) && !handler.isPreparingAnswer()) {
                             ChannelFuture _ = channel.close();
                         }
                     };

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.addon.relay.FakeRelayMesh;
 import io.epmesh.api.Tokens;
 import io.epmesh.api.json.MeshJson;
+import io.epmesh.api.report.Status;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.gossip.UnavailableException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.io.ByteArrayOutputStream;
@@ -98,6 +100,35 @@ class ApiHandlerTest {
                         new UnavailableException("busy: 9 events are queued"));
         send("GET /api/v1/status HTTP/1.1\r\nHost: localhost\r\n\r\n");
         assertThat(read()).startsWith("HTTP/1.1 503").contains("busy: 9 events are queued");
+    }
+
+    @Test
+    void request_thenEndOfInput_isAnsweredBeforeTheClose() {
+        CompletableFuture<Status> late = new CompletableFuture<>();
+        mesh.status = late;
+        send("GET /api/v1/status HTTP/1.1\r\nHost: localhost\r\n\r\n");
+        channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        assertThat(channel.isOpen()).isTrue();
+
+        late.completeExceptionally(new UnavailableException("busy"));
+
+        assertThat(read()).startsWith("HTTP/1.1 503").containsPattern("date: \\w{3}, .* GMT");
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void request_inAbsoluteForm_isJudgedByItsOwnHost() {
+        send("GET http://localhost:4371/livez HTTP/1.1\r\nHost: other.example\r\n\r\n");
+        assertThat(read()).startsWith("HTTP/1.1 200");
+        send("GET http://other.example/livez HTTP/1.1\r\nHost: localhost\r\n\r\n");
+        assertThat(read()).startsWith("HTTP/1.1 403");
+    }
+
+    @Test
+    void request_withoutHost_is400() {
+        send("GET /livez HTTP/1.1\r\n\r\n");
+
+        assertThat(read()).startsWith("HTTP/1.1 400");
     }
 
     private void send(String text) {

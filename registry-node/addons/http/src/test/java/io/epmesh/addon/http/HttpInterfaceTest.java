@@ -273,11 +273,11 @@ class HttpInterfaceTest {
 
     @Test
     void hostMissingOrTwice_isRefused() throws IOException {
-        assertThat(exchange("GET /livez HTTP/1.1\r\n").status()).isEqualTo(403);
+        assertThat(exchange("GET /livez HTTP/1.1\r\n").status()).isEqualTo(400);
         assertThat(
                         exchange("GET /livez HTTP/1.1\r\nHost: localhost\r\nHost: evil.test\r\n")
                                 .status())
-                .isIn(400, 403);
+                .isEqualTo(400);
     }
 
     @Test

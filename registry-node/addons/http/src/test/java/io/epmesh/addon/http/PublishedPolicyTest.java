@@ -52,6 +52,15 @@ class PublishedPolicyTest {
                 .isEqualTo(isServed);
     }
 
+    @ParameterizedTest
+    @CsvSource({"/livez, true", "/readyz?mesh, true", "/metrics, true", "/api/v1/status, false"})
+    void request_ofAnyHost_getsWhatTheMetricsPortServes(String uri, boolean isServed) {
+        HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, uri);
+        request.headers().set("Host", "any.example");
+
+        assertThat(policy.rejection(UNAUTHORIZED, request).isEmpty()).isEqualTo(isServed);
+    }
+
     @Test
     void request_withoutTheToken_mayOnlyRead() {
         InetAddress client = InetAddress.getLoopbackAddress();
