@@ -4,7 +4,7 @@ import {cablesNow} from '/conditions.js';
 import {cableCount, cutCount, restartNote} from '/counts.js';
 import {h, show} from '/dom.js';
 import {count, duration} from '/format.js';
-import {anyRelay, changeRules, mesh, seesCables, silentRelays} from '/mesh.js';
+import {anyRelay, changeRules, hostOf, mesh, seesCables, silentRelays} from '/mesh.js';
 import {first} from '/order.js';
 import {rulesNow, sidesOf} from '/rules.js';
 import {effectWords} from '/words.js';
@@ -49,13 +49,13 @@ export function cablesPanel(sides, choose, onRelay) {
   const bandwidthField = field('Bandwidth', 'bandwidth', bandwidth);
   const give = h('button', {id: 'give', class: 'main'}, 'Cut…');
   const chosen = h('div', {});
-  const said = h('ul', {class: 'said', role: 'status', id: 'said'});
+  const fix = h('button', {type: 'button', onclick: () => run('fix', body(false)), id: 'fix'}, 'Fix');
+  const said = h('ul', {class: 'said', role: 'status', id: 'said', tabindex: '-1'});
   const listing = h('div', {});
   const form = h('form', {onsubmit: confirm},
     field('Effect', 'kind', kind), latencyField, bandwidthField, field('For', 'lasts', lasts),
     field('One way', 'oneway', [oneWay, h('span', {class: 'soft'}, 'only what A sends')]),
-    h('div', {class: 'bar'}, give,
-      h('button', {type: 'button', onclick: () => run('fix', body(false)), id: 'fix'}, 'Fix'),
+    h('div', {class: 'bar'}, give, fix,
       h('button', {type: 'button', class: 'plain', onclick: () => { sides.clear(); choose(null); }}, 'Clear')));
   const noRelayWarning = h('p', {class: 'alarm'}, 'Neither side has a relay, so nothing between them can be cut.');
   const offer = h('section', {class: 'writes'}, h('h2', {}, 'Cut or slow'), chosen, noRelayWarning, form);
@@ -103,6 +103,9 @@ export function cablesPanel(sides, choose, onRelay) {
     saidUntil = Infinity;
     show(said, h('li', {class: 'soft'}, 'Asking all relays…'));
     say(outcome(verb, await changeRules(verb, change)));
+    showRules();
+    // The button that was pressed may have gone with its rule.
+    if (document.activeElement === document.body) said.focus({preventScroll: true});
   }
 
   function say(lines) {
@@ -116,12 +119,13 @@ export function cablesPanel(sides, choose, onRelay) {
     if (['all', 'peers', 'cables', 'status'].some((it) => parts.has(it))) {
       const isChosen = of('A').length > 0 && of('B').length > 0;
       noRelayWarning.hidden = !isChosen || onRelay([...sides.keys()]);
+      fix.disabled = !isChosen;
       give.disabled = !isChosen || !noRelayWarning.hidden;
       offer.hidden = !anyRelay();
       inForce.hidden = offer.hidden && mesh.cables.cuts.length === 0; // rules outlive relays
       none.hidden = !offer.hidden || !mesh.services || mesh.peers.length === 0 || !mesh.status?.joined;
     }
-    if (parts.has('all') || offer.hidden) {
+    if (parts.has('all') || parts.has('names') || offer.hidden) {
       latencyField.hidden = kind.value !== 'slow';
       bandwidthField.hidden = latencyField.hidden;
       give.textContent = kind.value === 'slow' ? 'Slow…' : 'Cut…';
@@ -133,6 +137,7 @@ export function cablesPanel(sides, choose, onRelay) {
           of(side).length ? null : h('span', {class: 'soft'}, side === 'B'
             ? 'click a host or node twice' : 'click a host or node once'),
           h('ul', {}, of(side).map((what) => h('li', {}, what,
+            isGone(what) && h('span', {class: 'alarm'}, 'no longer listed'),
             h('button', {class: 'plain', 'aria-label': `Remove ${what}`, onclick: () => {
               sides.delete(what);
               choose(null);
@@ -152,7 +157,7 @@ export function cablesPanel(sides, choose, onRelay) {
       : `${duration(cut.remainingMs - (Date.now() - at))} left`);
     const rules = rulesNow().map((rule) => ({id: rule.id, isCut: rule.isCut, sides: sidesOf(rule),
       details: `traffic ${words(rule.effect)}${rule.isOneWay ? ' one way' : ''}, ${left(rule.pairs[0])}, `
-        + `set on ${rule.pairs[0].writer}`}));
+        + `set on ${rule.pairs[0].writer}`, unconfirmed: unconfirmedBy(rule.pairs[0]).join(', ')}));
     const text = JSON.stringify([rules, cables, restart, gaps]);
     if (text === last) return;
     last = text;
@@ -168,7 +173,8 @@ export function cablesPanel(sides, choose, onRelay) {
             h('span', {class: rule.isCut && 'alarm'}, rule.isCut ? '✂ ' : '◒ '), rule.sides),
           h('button', {class: 'plain writes', id: `fix-${rule.id}`, 'aria-label': `Fix ${rule.sides}`,
             onclick: () => run('fix', {rule: rule.id})}, 'fix'),
-          h('small', {}, rule.details)))),
+          h('small', {}, rule.details,
+            rule.unconfirmed && h('span', {class: 'alarm'}, `, not confirmed by ${rule.unconfirmed}`))))),
         h('div', {class: 'bar writes'},
           h('button', {id: 'fixall', onclick: () => run('fix', {all: true})}, 'Fix all')),
       ]);
@@ -176,6 +182,12 @@ export function cablesPanel(sides, choose, onRelay) {
 
   return {element, update};
 }
+
+const isGone = (what) => what.includes('@') && !mesh.names.has(what);
+
+/** The silent hosts that have not been heard since a rule was made. */
+const unconfirmedBy = ({when}) => silentRelays().filter((host) => !mesh.peers.some((peer) =>
+  hostOf(peer) === host && peer.lastHeardMs < mesh.peersAt - Date.parse(when)));
 
 const heading = (title, {value, note, alarm}) =>
   h('h2', {class: 'count'}, title + ': ', h('span', {class: alarm && 'alarm'}, value, note && ' ' + note));
@@ -202,10 +214,19 @@ function outcome(verb, answer) {
     notes.map((it) => h('li', {class: 'soft'}, it))];
 }
 
+function whyNoCable(side) {
+  const node = mesh.names.get(side);
+  if (node?.state === 'orphaned' || silentRelays().includes(side.split('@')[1])) {
+    return `The peer of ${side} is not answering.`;
+  }
+  return node || /[*?]/.test(side) ? null : `${side} is not listed now.`;
+}
+
 function remark({kind, one, other}) {
   return {
-    noCable: `No cable between ${one} and ${other} now; new ones will be affected.`
-      + " Ordinary nodes need relay = all on the called node's host, and must reconnect after that.",
+    noCable: `No cable between ${one} and ${other} now; new ones will be affected. `
+      + (whyNoCable(one) ?? whyNoCable(other)
+        ?? "Ordinary nodes need relay = all on the called node's host, and must reconnect after that."),
     unattributed: `The relay cannot tell which node opened the cable from ${one} to ${other}, so this may miss it.`,
     silent: `${one} did not answer, so its cables may not be affected yet.`,
   }[kind] ?? `${kind}: ${one} ${other}`;

@@ -105,6 +105,16 @@ export function state(word, phraseOf) {
     h('span', {class: 'glyph', 'aria-hidden': 'true'}, SHAPES[word] ?? '·'), phraseOf(word));
 }
 
+/** Lets the browser save a file. */
+export function download(name, content) {
+  const link = h('a', {download: name, href: URL.createObjectURL(content)});
+  link.click();
+  URL.revokeObjectURL(link.href);
+}
+
+/** An address with its port, which a narrow screen breaks only before the port. */
+export const endpoint = (text) => text.split(/(?=:\d+$)/).map((part, i) => (i ? h('span', {class: 'port'}, part) : part));
+
 export const nodePage = (node) => '#/node/' + encodeURIComponent(node);
 
 export const nodeLink = (node) => h('a', {href: nodePage(node)}, node);

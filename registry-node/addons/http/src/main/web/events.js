@@ -9,7 +9,7 @@ import {hostOf, loopbackPeer, mesh} from '/mesh.js';
 import {effectWords, predicateOf, subjectOf} from '/words.js';
 
 const GROUPS = {
-  nodes: ['registered', 'adopted', 'named', 'lost', 'orphaned', 'returned', 'withdrawn'],
+  nodes: ['registered', 'listed', 'adopted', 'named', 'lost', 'orphaned', 'returned', 'withdrawn'],
   mappings: ['mapped', 'unmapped'],
   splits: ['split', 'split-over'],
   conflicts: ['conflict', 'settled'],
@@ -24,12 +24,16 @@ const ALARMING = new Set(['lost', 'orphaned', 'withdrawn', 'conflict', 'peer-orp
 const isFault = (event, short) => ALARMING.has(event.kind) && !short?.has(event);
 
 const GLYPHS = {
-  registered: '●', named: '●', adopted: '●', returned: '●', mapped: '◇', unmapped: '◇', lost: '○',
+  registered: '●', listed: '●', named: '●', adopted: '●', returned: '●', mapped: '◇', unmapped: '◇', lost: '○',
   orphaned: '◐', withdrawn: '○', conflict: '◆', settled: '●', cut: '✂', slowed: '◒', fixed: '●',
   'cut-over': '●', started: '●', 'peer-up': '●', 'peer-merged': '●', 'peer-released': '●',
   'peer-orphaned': '◐', 'peer-left': '○', 'peer-quarantined': '⊘', split: '▲', 'split-over': '●',
 };
 
+const WHY_WITHDRAWN = {
+  unreachable: 'it has ended or is cut off, and its peer is not answering',
+  'peer-left': 'its peer has left the mesh', 'peer-quarantined': 'its peer is ignored',
+};
 const MAX_LINES = 300;
 const PAUSE_MILLIS = 250;
 
@@ -201,7 +205,7 @@ function sentence(event) {
       details(event.was && `previously shown as ${event.was}`,
         loopbackPeer(event) && `listed only on ${hostOf(loopbackPeer(event))}`,
         event.kind === 'orphaned' && 'the peer is not answering',
-        event.why === 'unreachable' && 'it has ended or is cut off, and its peer is not answering',
+        WHY_WITHDRAWN[event.why],
         event.lacks && `not connected to ${event.lacks}`, event.cause, event.now && `now ${event.now}`,
         event.address && address(event.address, event.port), event.by && `done on ${event.by}`,
         event.entries && `now ${plural(Number(event.entries), 'entry', 'entries')}`)];

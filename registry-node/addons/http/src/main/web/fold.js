@@ -1,4 +1,4 @@
-// Folds the events of short-lived nodes. Tools such as rabbitmqctl start a node for each command.
+// Folds the events of short-lived nodes. Scripts start a node for each command.
 
 export const SHORT_MILLIS = 30_000;
 

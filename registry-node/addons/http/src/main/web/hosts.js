@@ -97,8 +97,13 @@ export function cableLinks(cards, cablesOfMesh) {
     return links.get(String(ends));
   };
   cablesOfMesh.forEach((cable) => link(cable.source, cable.target)?.cables.push(cable.condition));
-  mesh.cables.cuts.forEach((cut) =>
-    link(cut.low, cut.high)?.rules.push(isCut(cut.lowToHigh) || isCut(cut.highToLow) ? 'cut' : 'slowed'));
+  for (const {low, high, lowToHigh, highToLow} of mesh.cables.cuts) {
+    // If both sides are on any host, only the cables show the rule: lines would join all cards.
+    const [one, other] = locate(low) === undefined ? [high, low] : [low, high];
+    const others = locate(other) === undefined
+      ? matchingCards(cards, other).filter((it) => locate(it) !== locate(one)) : [other];
+    others.forEach((it) => link(one, it)?.rules.push(isCut(lowToHigh) || isCut(highToLow) ? 'cut' : 'slowed'));
+  }
   // Only a silent host's relay knows the cables from this host to it, so there may be some.
   const unseen = new Set(seesCables() ? silentRelays().map((host) => link(cards[0].name, host)) : []);
   return [...links.values()].map((it) => {
@@ -108,6 +113,14 @@ export function cableLinks(cards, cablesOfMesh) {
     if (ends[0] === ends[1]) cards[ends[0]].inside = counted;
     return counted;
   });
+}
+
+/** A node of each card whose peers have one that matches a pattern such as `db@*`. */
+function matchingCards(cards, pattern) {
+  const source = pattern.replace(/[^\w*?@]/g, '\\$&').replace(/\*+/g, '.*').replaceAll('?', '.');
+  const expression = new RegExp(`^${source}$`);
+  return cards.flatMap((card) => hostsOf(card).flatMap((host) => (host.id ? host.nodes : []))
+    .find((it) => expression.test(it.node))?.node ?? []);
 }
 
 function label(condition, cables) {

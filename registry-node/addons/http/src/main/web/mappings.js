@@ -1,6 +1,6 @@
 // The table of mappings, with a form to add one and a button to remove each.
 
-import {h, nodeLink, show} from '/dom.js';
+import {download, h, nodeLink, show} from '/dom.js';
 import {address, age, count, plural, shortAddresses} from '/format.js';
 import {get, hasLoopbackHost, mesh} from '/mesh.js';
 import {compare} from '/order.js';
@@ -28,6 +28,7 @@ export function mappingsView(argument, {search}) {
   const port = input('port', 'Port', {required: true, size: '6', inputmode: 'numeric'});
   const override = h('input', {id: 'override', type: 'checkbox'});
   const total = h('span', {class: 'soft'}, 'Asking the peer…');
+  const empty = h('p', {class: 'empty'});
   const said = h('span', {id: 'said', class: 'clip', role: 'status'});
   const table = rows({
     label: 'Mappings', columns: TITLES.length,
@@ -39,7 +40,9 @@ export function mappingsView(argument, {search}) {
   table.element.classList.add('mappings');
   const behind = warning();
   const top = h('div', {}, behind.element,
-    h('div', {class: 'bar'}, h('h1', {}, 'Mappings'), total),
+    h('div', {class: 'bar'}, h('h1', {}, 'Mappings'), total,
+      h('span', {class: 'push'}, h('button', {id: 'save', onclick: save,
+        title: 'All mappings, for epmesh mappings import'}, 'Save backup'))),
     h('form', {class: 'bar writes', onsubmit: add}, node, host, port,
       h('label', {title: 'Other hosts prefer the mapping to the node’s registration'},
         override, ' override a registration'),
@@ -66,6 +69,23 @@ export function mappingsView(argument, {search}) {
       `${it.node} ${address(it.address, it.port)}`.toLowerCase().includes(text));
     total.textContent = (text ? `${count(shown.length)} of ` : '') + plural(mappings.length, 'mapping');
     table.show(shown);
+    empty.textContent = mappings.length ? `No mapping matches “${text}”.`
+      : 'A mapping tells all peers where a node without epmd listens. None has been added.';
+    if (shown.length) empty.remove();
+    else table.element.append(empty);
+  }
+
+  function searchAgain() {
+    filter();
+    table.element.scrollTop = 0;
+  }
+
+  async function save() {
+    try {
+      download('mappings.json', await (await get('/api/v1/mappings', 30000)).blob());
+    } catch {
+      total.textContent = 'No answer from the peer, so nothing was saved.';
+    }
   }
 
   async function load() {
@@ -96,11 +116,11 @@ export function mappingsView(argument, {search}) {
     if (old && !await confirmDialog('Replace the mapping?',
       `${name} is mapped to ${address(old.address, old.port)}.`, 'Replace')) return;
     // The peer explains what is wrong with a port that is not a number.
-    const body = {host: host.value.trim() || undefined, port: Number(port.value) || port.value,
-      override: override.checked, member: old?.member};
+    const body = {host: host.value.trim() || undefined, override: override.checked, member: old?.member,
+      port: /^\s*\d+\s*$/.test(port.value) ? Number(port.value) : port.value};
     const result = await change('PUT', name, body);
     if (result) {
-      report(`Added ${name}.`, result);
+      report(`${old ? 'Replaced' : 'Added'} ${name}.`, result);
       search.value = ''; // an earlier search could hide the new mapping
       filter();
       node.form.reset();
@@ -137,5 +157,5 @@ export function mappingsView(argument, {search}) {
     }
   }
 
-  return {element: [top, table.element], full: true, search: filter, update, close: table.close};
+  return {element: [top, table.element], full: true, search: searchAgain, update, close: table.close};
 }

@@ -10,6 +10,7 @@ export const mesh = {
   events: [],
   /** Each with `unlisted`: how many of its nodes were not among the names when it was fetched. */
   peers: [],
+  peersAt: 0,
   /** The names that several hosts have mapped differently. `names` has only the winners. */
   mappingConflicts: new Set(),
   status: null,
@@ -103,28 +104,63 @@ function addEvent(event) {
 
 let source = null;
 
+/**
+ * A browser has only six connections to the peer, for all its tabs. So hidden tabs have no stream,
+ * and only the last few that were shown keep theirs. The others open one briefly at each poll.
+ */
+const MAX_LASTING_STREAMS = 3;
+const tabs = new BroadcastChannel('streams');
+const ownTab = Math.random();
+const newerTabs = new Set();
+
+function closeStream() {
+  source?.close();
+  source = null;
+}
+
 function openStream() {
-  source = new EventSource('/api/v1/events?names=true');
-  source.onopen = () => {
+  if (source || document.hidden) return;
+  const own = new EventSource('/api/v1/events?names=true');
+  source = own;
+  own.onopen = () => {
     snapshot = null;
+    if (mesh.link !== 'live') refreshAll();
     link('live');
-    refreshAll();
   };
-  source.onmessage = (message) => addEvent(JSON.parse(message.data));
-  source.addEventListener('names', (message) => applyNames(JSON.parse(message.data)));
-  source.onerror = () => {
+  own.onmessage = (message) => addEvent(JSON.parse(message.data));
+  own.addEventListener('names', (message) => {
+    applyNames(JSON.parse(message.data));
+    makeRoom();
+  });
+  own.onerror = () => {
     link('broken');
-    if (source?.readyState === EventSource.CLOSED) {
+    if (own.readyState === EventSource.CLOSED) {
+      closeStream();
       setTimeout(openStream, 2000); // refused, for example by a peer that is still starting
     }
   };
+}
+
+/** Closes a stream that is one too many, when the events that came with its names have arrived. */
+function makeRoom() {
+  const own = source;
+  if (newerTabs.size < MAX_LASTING_STREAMS || snapshot || !mesh.namesKnown) return;
+  setTimeout(() => source === own && mesh.link === 'live' && closeStream(), 500);
+}
+
+function setShown(isShown) {
+  newerTabs.clear();
+  tabs.postMessage({tab: ownTab, isShown});
+  if (!isShown) return closeStream();
+  openStream();
+  if (mesh.link === 'live') refreshAll();
 }
 
 /** A frozen peer closes no connection. The new stream opens as soon as it answers again. */
 function noAnswerSince(time) {
   if (mesh.link !== 'live') return;
   link('broken', time);
-  source.close();
+  closeStream();
   openStream();
 }
 
@@ -167,6 +203,7 @@ function applyPeers({peers}) {
   }
   if (peers.length !== mesh.peers.length) changed('events'); // their sentences name peers
   mesh.peers = peers;
+  mesh.peersAt = Date.now();
 }
 
 /** The list of mappings may be long, so a poll fetches it only after an event or a failure. */
@@ -276,17 +313,23 @@ export function pollCables(isShown) {
 
 function poll() {
   if (document.hidden || mesh.link !== 'live') return;
+  openStream();
   [fetchPeers, fetchStatus, fetchMetrics].forEach(refresh);
   if (mesh.showsCables || cablesFailed) refresh(fetchCables);
   if (conflictsAreStale) refresh(fetchConflicts);
 }
 
 export function start() {
-  openStream();
-  // A page in the back/forward cache would keep its connection, and there are few.
-  addEventListener('pagehide', () => source?.close());
-  addEventListener('pageshow', (event) => event.persisted && openStream());
-  document.addEventListener('visibilitychange', () => mesh.link === 'live' && refreshAll());
+  tabs.onmessage = ({data: {tab, isShown}}) => {
+    if (isShown) newerTabs.add(tab);
+    else newerTabs.delete(tab);
+    makeRoom();
+  };
+  setShown(!document.hidden);
+  // A page in the back/forward cache would keep its connection too.
+  addEventListener('pagehide', () => setShown(false));
+  addEventListener('pageshow', (event) => event.persisted && setShown(true));
+  document.addEventListener('visibilitychange', () => setShown(!document.hidden));
   setInterval(poll, POLL_MILLIS);
   setInterval(() => {
     if (!document.hidden && mesh.link === 'live') changed('time');
@@ -295,10 +338,11 @@ export function start() {
 
 // Rules.
 
-/** Makes or ends a rule. Returns the same as write. */
+/** Makes or ends a rule. Returns the same as write, once the list of rules shows the change. */
 export async function changeRules(verb, body) {
   const answer = await write('POST', 'cables/' + verb, body);
-  refresh(fetchCables);
+  if (answer?.ok) await fetchCables();
+  else refresh(fetchCables);
   return answer;
 }
 

@@ -1,6 +1,6 @@
 // The table of all names in the mesh.
 
-import {h, show, state} from '/dom.js';
+import {download, h, show, state} from '/dom.js';
 import {address, age, count, plural} from '/format.js';
 import {joining} from '/joining.js';
 import {fromStatus, warning} from '/warning.js';
@@ -32,7 +32,7 @@ const FILTERS = [
 let sort = {key: 'node', down: false};
 
 export function namesView(argument, {search}) {
-  const wanted = h('select', {'aria-label': 'Which names', onchange: rebuild},
+  const wanted = h('select', {'aria-label': 'Which names', onchange: searchAgain},
     FILTERS.map(([value, text]) => h('option', {value}, text)));
   const total = h('span', {class: 'soft', role: 'status'});
   const empty = h('p', {class: 'empty'});
@@ -154,19 +154,21 @@ export function namesView(argument, {search}) {
   }
 
   function save(kind) {
-    const text = kind === 'json' ? JSON.stringify({names: shown}, null, 1) : csv(shown);
-    const link = h('a', {
-      download: 'names.' + kind,
-      href: URL.createObjectURL(new Blob([text], {type: kind === 'json' ? 'application/json' : 'text/csv'})),
-    });
-    link.click();
-    URL.revokeObjectURL(link.href);
+    const nodes = shown.map(exported);
+    download('names.' + kind, kind === 'json'
+      ? new Blob([JSON.stringify({names: nodes}, null, 1)], {type: 'application/json'})
+      : new Blob([csv(nodes.map((it) => ({...it, peer: peerHost(it.peer)})))], {type: 'text/csv'}));
+  }
+
+  function searchAgain() {
+    rebuild();
+    table.element.scrollTop = 0;
   }
 
   return {
     element,
     full: true,
-    search: rebuild,
+    search: searchAgain,
     go: () => true,
     update(parts) {
       join.update();
@@ -180,6 +182,9 @@ export function namesView(argument, {search}) {
     },
   };
 }
+
+/** Nobody knows whether the node of a mapping is up. */
+const exported = (node) => (node.source === 'mapping' ? {...node, state: undefined} : node);
 
 const CSV = ['node', 'address', 'port', 'type', 'source', 'state', 'peer', 'creation', 'since',
   'hostIs', 'conflicting'];

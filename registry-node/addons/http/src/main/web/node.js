@@ -1,6 +1,6 @@
 // One node: its facts, its cables and its history.
 
-import {h, nodeLink, nodePage, show, state} from '/dom.js';
+import {endpoint, h, nodeLink, nodePage, show, state} from '/dom.js';
 import {address, age, count} from '/format.js';
 import {eventList} from '/events.js';
 import {effectOf} from '/cables.js';
@@ -26,7 +26,8 @@ export function nodeView(name) {
     if (['all', 'events'].some((it) => parts.has(it))) {
       const own = mesh.events.filter((event) => (event.node === name && !loopbackPeer(event)) || event.was === name);
       show(history, h('h2', {}, 'History'), own.length ? eventList(own)
-        : h('p', {class: 'empty'}, 'No events since this peer started.'));
+        : h('p', {class: 'empty'}, 'This peer has no event of this name. It keeps only the newest since its start, '
+          + 'and only counts those of a large change, such as an import.'));
     }
   }
 
@@ -77,7 +78,7 @@ function showFacts(element, name) {
       isMapping && h('span', {class: 'soft'}, ' – the mesh does not know whether this node runs. To check, run epmesh doctor with its name.'),
       node.state === 'orphaned' && h('span', {class: 'soft'}, ' – the peer on its host is not answering. The node stays listed while it answers itself.')]],
     node.cluster && ['Cluster', clusterFact(node.cluster)],
-    ['Address', h('code', {}, address(node.address, node.port))],
+    ['Address', h('code', {}, endpoint(address(node.address, node.port)))],
     ['Source', nodeSource(node.source)],
     dns && node.cluster?.state !== 'drained' && ['Name in DNS', h('code', {}, dns)],
     namesakes(node),

@@ -1,6 +1,6 @@
 // The peers, and whether they agree.
 
-import {h, show, state} from '/dom.js';
+import {endpoint, h, show, state} from '/dom.js';
 import {bytes, count, duration, plural} from '/format.js';
 import {joining} from '/joining.js';
 import {differing, hostOf, mesh} from '/mesh.js';
@@ -59,7 +59,7 @@ const COLUMNS = [
   {title: 'Clock', of: clockOf, about: 'How far its clock is ahead of this peer’s, or behind it'},
   {title: 'Address', mono: true, of: (peer) => peer.advertise.join(' ')},
   {title: 'EPMD port', of: (peer) => peer.epmdPort},
-  {title: 'Gossip address', mono: true, of: (peer) => peer.gossipAddress},
+  {title: 'Gossip address', mono: true, of: (peer) => peer.gossipAddress && endpoint(peer.gossipAddress)},
   {title: 'Id', mono: true, of: (peer) => peer.id.slice(0, 8), tip: (peer) => peer.id},
 ];
 

@@ -44,6 +44,7 @@ final class Browser implements AutoCloseable {
                                 "--disable-extensions",
                                 "--disable-component-update",
                                 "--hide-scrollbars",
+                                "--host-resolver-rules=MAP elsewhere 127.0.0.1",
                                 "--remote-debugging-pipe");
         options.setScriptTimeout(HANG).setPageLoadTimeout(HANG);
         options.setCapability(
@@ -141,6 +142,32 @@ final class Browser implements AutoCloseable {
             driver.executeCdpCommand("Page.bringToFront", Map.of());
             until("!document.hidden");
         };
+    }
+
+    /// Opens this page several more times, until the result is closed. This page stays in front.
+    AutoCloseable openCopies(int count, boolean asWindows) {
+        Map<String, Object> page =
+                Map.of("url", "" + eval("location.href"), "newWindow", asWindows);
+        List<Map<String, Object>> copies =
+                Stream.generate(() -> driver.executeCdpCommand("Target.createTarget", page))
+                        .limit(count)
+                        .toList();
+        driver.executeCdpCommand("Page.bringToFront", Map.of());
+        return () -> copies.forEach(it -> driver.executeCdpCommand("Target.closeTarget", it));
+    }
+
+    /// Clicks a button, and returns the text of the file that the page then offers to save.
+    String save(String selector) {
+        eval(
+                """
+                window.saved = null;
+                URL.createObjectURL = (blob) => { saved = blob; return '#'; };
+                HTMLAnchorElement.prototype.click = () => {};
+                0
+                """);
+        click(selector);
+        until("saved !== null");
+        return String.valueOf(eval("saved.text()"));
     }
 
     /// The value of a script, or of its promise. Each number is a `Double`, as in JavaScript.

@@ -89,8 +89,8 @@ class DashboardTest extends DashboardFixture {
         browser.go("/events");
         browser.click("ol.events summary");
         browser.awaitText("ol.events li", "registeredfresh@h3");
-        browser.awaitText("ol.events li", "lostfresh@h3 ended or left the mesh");
-        browser.awaitText("#strip dd", "ago: a node ended or left the mesh");
+        browser.awaitText("ol.events li", "lostfresh@h3 ended");
+        browser.awaitText("#strip dd", "ago: a node ended");
     }
 
     @Test

@@ -3,6 +3,9 @@ package io.epmesh.daemon.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.addon.relay.api.RelayClient;
+import io.epmesh.addon.relay.rules.Effect;
+import io.epmesh.addon.relay.rules.RuleRequest;
+import io.epmesh.addon.relay.rules.Sides;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.daemon.RunningPeer;
@@ -105,6 +108,44 @@ class InteractionTest extends DashboardFixture {
             assertDialogs(0);
         }
         browser.leave(); // the browser logs the answers 403
+    }
+
+    @Test
+    void rule_againstAll_isDrawn_andItsFixKeepsTheFocusInThePanel() throws Exception {
+        try (MeshClient session = mesh.peer(0).session()) {
+            var sides = Sides.parse(List.of("h2"), List.of("*"));
+            var _ =
+                    new RelayClient(session)
+                            .cut(new RuleRequest(sides, Effect.stall(), false, Optional.empty()));
+        }
+        browser.load(mesh.peer(0), "/");
+        browser.authorize(mesh.peer(0));
+        browser.awaitText(".map .tagtext", "✂ cut");
+
+        focus(".rules button");
+        browser.type(Keys.ENTER);
+
+        browser.awaitText("#said", "Fixed.");
+        assertThat(browser.eval("document.querySelector('.rules')")).isNull();
+        assertThat(browser.eval("document.activeElement.id")).isEqualTo("said");
+    }
+
+    @Test
+    void names_onAPhone_keepTheStateInView_andANewSearchStartsAtTheTop() throws Exception {
+        browser.size(390, 600);
+        browser.load(mesh.peer(0), "/names");
+        browser.awaitText("td a", "a@h1");
+        browser.eval(ADD_NAMES.replace("@h9", "@" + "long.".repeat(20)));
+        browser.until("document.querySelectorAll('td a').length > 10");
+        assertThat(
+                        browser.eval(
+                                "[...document.querySelectorAll('td .state')].every((it) => it.getBoundingClientRect().right <= 390)"))
+                .isEqualTo(true);
+
+        browser.eval("document.querySelector('.scroll').scrollTop = 2000");
+        focus("#search");
+        browser.type("n");
+        assertThat(browser.eval("document.querySelector('.scroll').scrollTop")).isEqualTo(0.0);
     }
 
     @Test

@@ -47,12 +47,17 @@ class MappingsPageTest {
             awaitText(browser, "Error: port: 70000");
             browser.clearLog(); // the browser logs the answers 403 and 400
 
+            add(browser, "0x50");
+            awaitText(browser, "Error: port (expected: a number");
+            browser.clearLog();
+
             add(browser, "9001");
             awaitText(browser, NODE + "\t127.0.0.9:9001");
             click(browser, "#override");
             add(browser, "9002");
             click(browser, "#yes");
             awaitText(browser, "127.0.0.9:9002\toverrides");
+            awaitText(browser, "Replaced " + NODE);
             assertThat(peer.get("/api/v1/mappings")).contains(NODE, "\"port\":9002");
 
             click(browser, "td button");

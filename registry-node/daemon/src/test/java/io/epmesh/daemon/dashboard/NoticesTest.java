@@ -75,7 +75,8 @@ class NoticesTest extends DashboardFixture {
         browser.until(
                 "/lostsolo@localhost|short-lived nodes?: solo@localhost/.test(main.textContent)");
         browser.go("/node/solo@localhost");
-        assertThat(browser.texts("section[aria-label=History]")).contains("No events");
+        assertThat(browser.texts("section[aria-label=History]"))
+                .contains("has no event of this name");
     }
 
     @Test

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Counts the dashboard's requests in a real browser. The page used to request the status every
 /// half second while peers differed, and after each event, even in a hidden tab.
@@ -60,7 +62,8 @@ class PollingTest {
         try (var _ = browser.hide()) {
             browser.eval("requests.length = 0");
             mesh.register("late@h2");
-            awaitName("late@h2");
+            await("late@h2")
+                    .until(() -> mesh.peerOf("h1").get("/api/v1/names").contains("late@h2"));
             letPass(4);
             assertThat(browser.eval("requests.join()")).isEqualTo("");
         }
@@ -142,6 +145,28 @@ class PollingTest {
         browser.awaitText("#link", "no answer from the peer");
         browser.eval("thaw()");
         browser.until("document.querySelector('#link').textContent === ''");
+    }
+
+    /// A browser has six connections to a peer. Windows stay visible, while tabs hide each other.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sevenPages_leaveRoomForRequests_andStayUpToDate(boolean asWindows) throws Exception {
+        show("h2", "/names");
+        browser.eval(
+                """
+                window.others = new Set();
+                window.channel = new BroadcastChannel('streams');
+                channel.onmessage = ({data}) => others.add(data.tab);
+                0
+                """);
+        String node = "seen%b@h1".formatted(asWindows);
+
+        try (var _ = browser.openCopies(6, asWindows)) {
+            browser.until("others.size === 6 && !document.hidden");
+            assertThat(failuresOf(1)).isZero();
+            mesh.register(node);
+            browser.awaitText("td a", node);
+        }
     }
 
     private static void show(String host, String view) throws Exception {
