@@ -78,15 +78,15 @@ done
 for _ in $(seq "$pairs"); do
     for kind in "${kinds[@]}"; do measure "$kind"; done
     echo
-done >times
+done >figures
 
 # row LABEL COLUMN
 row() {
     printf '| %s ' "$1" \
-        "$(awk -v c="$2" '{ print $c }' times | spread)" \
-        "$(awk -v c="$2" '{ print $(c + 2) }' times | spread)" \
-        "$(awk -v c="$2" '{ printf "%.2f\n", $c / $(c + 2) }' times | spread)" \
-        ${older:+"$(awk -v c="$2" '{ print $(c + 4) }' times | spread)"}
+        "$(awk -v c="$2" '{ print $c }' figures | spread)" \
+        "$(awk -v c="$2" '{ print $(c + 2) }' figures | spread)" \
+        "$(awk -v c="$2" '{ printf "%.2f\n", $c / $(c + 2) }' figures | spread)" \
+        ${older:+"$(awk -v c="$2" '{ print $(c + 4) }' figures | spread)"}
     echo '|'
 }
 echo "| | ms with epmesh | ms for a plain release | ratio |${older:+ ms before |}"

@@ -18,6 +18,7 @@ all() ->
         registration_isRenewedWithCreationAndSecret,
         registration_taken_isRefusedAtBootAndRetriedLater,
         registration_peerFreezes_keepsItsSessionOpen,
+        registration_peerFreezesBeforeItsAnswer_closesTheSession,
         garbage_endsTheSession_notTheNode,
         frameTooLong_endsTheSession,
         busyPeer_isReportedAsLinkDownReason,
@@ -128,15 +129,27 @@ registration_peerFreezes_keepsItsSessionOpen(_Config) ->
     {ok, 0} = epmesh_epmd:listen_port_please(x, "h"),
     spawn_link(fun() -> epmesh_epmd:register_node(x, 4711, inet_tcp) end),
     answer(Peer, element(1, request(Peer, 40)), 168, <<77:32, 32:16, 0:256>>),
-    {{up, Socket}, _} = sys:get_state(epmesh_session),
+    epmesh_world:until(fun() -> map_get(registered, epmesh_registration:info()) =:= mesh end),
 
+    ?assertMatch({ok, _}, inet:peername(socket_after_a_freeze())).
+
+%% The peer would grant the name to that session, and refuse it to the next.
+registration_peerFreezesBeforeItsAnswer_closesTheSession(_Config) ->
+    Peer = welcomed(),
+    {ok, 0} = epmesh_epmd:listen_port_please(x, "h"),
+    spawn(fun() -> epmesh_epmd:register_node(x, 4711, inet_tcp) end),
+    _ = request(Peer, 40),
+
+    ?assertMatch({error, _}, inet:peername(socket_after_a_freeze())).
+
+socket_after_a_freeze() ->
+    {{up, Socket}, _} = sys:get_state(epmesh_session),
     epmesh_world:set_timeouts(#{urgent_ping => ?SHORT}),
     epmesh_world:until(fun() ->
         ok = epmesh_session:check_soon(),
         map_get(outage, epmesh:info()) =/= undefined
     end),
-
-    ?assertMatch({ok, _}, inet:peername(Socket)).
+    Socket.
 
 registration_isRenewedWithCreationAndSecret(_Config) ->
     Peer = welcomed(),

@@ -59,6 +59,8 @@
     unanswered :: gen_tcp:socket() | undefined,
     %% The socket of the last session whose peer hung; see close_or_leave_open/3.
     left_open :: gen_tcp:socket() | undefined,
+    %% Whether the peer has confirmed this node's registration in this session.
+    is_registered = false :: boolean(),
     %% The monitor of the running epmesh_epmd_query probe, and the number of probes since the last
     %% attempt to open a session.
     probe :: reference() | undefined,
@@ -292,7 +294,8 @@ greeting(info, {tcp_closed, Socket}, {_, Socket} = State, #data{received = <<>>}
 greeting(Type, Event, State, Data) ->
     socket_event(Type, Event, State, Data).
 
-up(internal, {message, Message}, State, #data{welcome = #{peer := Peer}} = Data) ->
+up(internal, {message, Message}, State, #data{welcome = #{peer := Peer}} = Before) ->
+    Data = note_registration(Message, Before),
     send(epmesh_requests:received(Message, Peer, Data#data.requests), State, Data);
 up(state_timeout, ping, State, #data{heard = false} = Data) ->
     fail(hangs, State, Data);
@@ -433,19 +436,30 @@ go_down(Reason, Failure, #data{retry_ms = Ms} = Data) ->
     end.
 
 %% When a frozen peer continues, it takes a closed session for the end of the node. So the session
-%% stays open, and the peer closes it when the next one takes the registration over. With other
-%% peers to move to, it would keep the node registered twice.
-close_or_leave_open(Cause, Socket, #data{left_open = Earlier} = Data) ->
-    IsRegistered = element(1, epmesh_shared_state:registration()) =/= undefined,
+%% stays open until the next one has taken the registration over. With other peers to move to, it
+%% would keep the node registered twice.
+close_or_leave_open(Cause, Socket, #data{is_registered = IsRegistered} = Data) ->
     case Cause =:= hangs andalso IsRegistered andalso not epmesh_peer_choice:has_others() of
         true ->
-            _ = [gen_tcp:close(Earlier) || is_port(Earlier)],
             _ = inet:setopts(Socket, [{active, true}]),
-            Data#data{left_open = Socket};
+            (close_left_open(Data))#data{left_open = Socket, is_registered = false};
         false ->
             ok = gen_tcp:close(Socket),
-            Data
+            Data#data{is_registered = false}
     end.
+
+%% If the name is taken, the session that was left open may hold it with a secret that never
+%% arrived here.
+note_registration({answer, _, {registered, _, _}}, Data) ->
+    (close_left_open(Data))#data{is_registered = true};
+note_registration({error, _, taken, _}, Data) ->
+    close_left_open(Data);
+note_registration(_Message, Data) ->
+    Data.
+
+close_left_open(#data{left_open = Socket} = Data) ->
+    _ = [gen_tcp:close(Socket) || Socket =/= undefined],
+    Data#data{left_open = undefined}.
 
 close({connecting, _Connector}) -> ok;
 close({_, Socket}) -> gen_tcp:close(Socket).

@@ -29,6 +29,7 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
     private static final Pattern TRAILING_COMMENT = Pattern.compile("\\s[#%;]");
     private static final Pattern PORT_TITLE =
             Pattern.compile("(?<!\\p{L})(?i:port)|(?<=\\p{Ll})Port");
+    private static final Pattern FIRST_WORD_END = Pattern.compile("[\\s,;/]");
     private static final Pattern DECIMAL = Pattern.compile("^([0-9]+)[.,]00?$");
     private static final Pattern MAY_BE_HOST = Pattern.compile("(?![0-9]+$)\\[?[\\w:][\\w.:\\]-]+");
 
@@ -117,7 +118,9 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
         }
         // A spreadsheet may format the port as a decimal number.
         fields.computeIfPresent(Column.PORT, (_, it) -> DECIMAL.matcher(it).replaceFirst("$1"));
-        for (int i = 0; i < Math.min(cells.size(), columns.size()); i++) {
+        // The dashboard's CSV names each node's peer, whose host name may be an address.
+        boolean isExport = names.contains("hostIs");
+        for (int i = 0; i < Math.min(cells.size(), columns.size()) && !isExport; i++) {
             if (columns.get(i) == Column.UNKNOWN && !fields.containsValue(cells.get(i))) {
                 checkNoEndpoint(names.get(i), cells.get(i));
             }
@@ -191,9 +194,10 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
     /// Rejects an unknown column with another address or port, which may be the one that is meant.
     private void checkNoEndpoint(String name, String cell) {
         boolean isPort = PORT_TITLE.matcher(name).find() && cell.matches("[0-9]{1,5}");
+        String first = FIRST_WORD_END.split(cell, 2)[0];
         if (isPort
-                || Addresses.parse(cell).isPresent()
-                || HostPort.parseAddress(cell).isPresent()) {
+                || Addresses.parse(first).isPresent()
+                || HostPort.parseAddress(first).isPresent()) {
             throw new IllegalArgumentException(
                     ("'%.80s' in the column '%.40s' may be the node's %s (expected: the header in"
                                     + " line %4$d calls that column %3$s, or note to ignore it)")
@@ -201,11 +205,14 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
         }
     }
 
-    /// Whether a line has a node's name in the column for it, and further cells.
+    /// Whether a line has a node's name in the column for it, and a cell that ends in a port.
     boolean looksLikeRow(String text) {
         String[] cells = text.split(Pattern.quote(String.valueOf(separator)), -1);
         int node = columns.indexOf(Column.NODE);
-        return cells.length > Math.max(node, 1) && cells[node].strip().matches("[^\\s@]++@\\S+");
+        return cells.length > Math.max(node, 1)
+                && cells[node].strip().matches("[^\\s@]++@\\S+")
+                && Stream.of(cells)
+                        .anyMatch(it -> it.matches("[\\s\"]*+(\\S*:)?[0-9]{1,5}[\\s\"]*+"));
     }
 
     private boolean hasHost() {

@@ -146,6 +146,7 @@ class MappingFileTest {
             quoteCharacter = '`',
             value = {
                 "node,hostname,private_ip,port~app@db1,db1,10.0.0.8,9100 | column 'private_ip'",
+                "node,host,port,net~app@db1,db1,9100,10.0.0.8/24 | column 'net'",
                 "node,host,port,dist_port~app@db1,db1,22,9100 | column 'dist_port'",
                 "node,port,note~app@db1,1,\"a~b@db1,2,b~c@db1,3,c\" | line 3, which looks like a row",
                 "app@db1 0.0.0.0:9100 | all addresses"
@@ -162,6 +163,8 @@ class MappingFileTest {
             strings = {
                 "\"Node\nname\",Address,\"Port\r\n(TCP)\"\napp@db1,10.0.0.8,9100",
                 "node,host,port,note\napp@db1,10.0.0.8,9100,\"ask\nops@example.com about 42\"",
+                "node,host,port,note\napp@db1,10.0.0.8,9100,\"ask\nops@example.com, then Bob\"",
+                "node,address,port,peer,hostIs\napp@db1,10.0.0.8,9100,10.0.0.1,verified",
                 "id,node,host,port,support,old_ip\n7,app@db1,10.0.0.8,9100,24,10.0.0.8"
             })
     void parse_lineBreaksInCellsOrHarmlessColumns_areAccepted(String text) throws IOException {

@@ -15,6 +15,7 @@ import io.epmesh.names.NodeEntry.State;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PublishedNode;
+import io.epmesh.names.ToolNames;
 import io.epmesh.names.events.Event.Draft;
 import io.epmesh.names.events.Event.Kind;
 import java.util.ArrayList;
@@ -24,18 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Derives events about peers, nodes and mappings from two successive name tables.
 public final class NameEvents {
-    /// The names of the nodes that the commands of Mix and relx releases, RabbitMQ and ejabberd
-    /// start. A health check would push all other events out.
-    private static final Pattern TOOL =
-            Pattern.compile(
-                    "(rpc|rem|ctl|debug)-[0-9a-f]{4,}-.+|remsh[0-9a-f]+-.+|.+_maint_[0-9a-f]+"
-                            + "|(rabbitmqcli|epmd-starter)-[0-9]+(-.+)?|rabbit_prelaunch_[0-9]+");
-
     private final NameTable before;
     private final NameTable after;
     private final PeerIncarnations incarnations;
@@ -193,6 +186,9 @@ public final class NameEvents {
                 drafts.add(
                         Draft.of(Kind.SPLIT_OVER).with("node", entry.node()).with("now", "gone"));
             }
+            if (isIn(after, entry)) {
+                return;
+            }
             drafts.add(
                     whyWithdrawn(id.owner())
                             .map(why -> of(Kind.WITHDRAWN, entry).with("why", why))
@@ -202,6 +198,13 @@ public final class NameEvents {
         for (FullName name : after.touched()) {
             addConflictEvent(name, before.entries(name).size(), after.entries(name).size());
         }
+    }
+
+    /// Whether another peer lists the same node, as when the node's peer was replaced.
+    private static boolean isIn(NameTable table, NodeEntry node) {
+        return table.registrations(node.node()).stream()
+                .filter(it -> !it.peer().equals(node.peer()) && it.address().equals(node.address()))
+                .anyMatch(it -> it.port() == node.port() && it.creation().equals(node.creation()));
     }
 
     /// Empty if the node's own peer has removed it.
@@ -265,7 +268,7 @@ public final class NameEvents {
         Set<PeerId> owners = new TreeSet<>(changes.owners());
         owners.addAll(changes.entries().keySet());
         owners.forEach(owner -> addUnlisted(byId, table, owner, changes));
-        byId.values().removeIf(it -> TOOL.matcher(it.node().name()).matches());
+        byId.values().removeIf(it -> ToolNames.isTool(it.node()));
         return byId;
     }
 
@@ -316,7 +319,8 @@ public final class NameEvents {
                             .filter(it -> it.phase() == Phase.LIVING && !it.quarantined())
                             .isPresent();
             Kind ofNew = wasWatched ? Kind.REGISTERED : Kind.LISTED;
-            return Optional.of(adopted ? Kind.ADOPTED : back ? Kind.RETURNED : ofNew);
+            return Optional.of(
+                    adopted ? Kind.ADOPTED : back || isIn(before, is) ? Kind.RETURNED : ofNew);
         }
         if (adopted && was.source() != Source.ADOPTED) {
             return Optional.of(Kind.ADOPTED);

@@ -180,6 +180,20 @@ class NameEventsTest {
     }
 
     @Test
+    void node_movesToThePeerThatReplacesItsOwn_onlyReturns() {
+        mesh.describe(2, "10.0.0.2", "h2");
+        mesh.register(2, MeshState.verified("a@h2", 1));
+        events();
+        moves(Phase.ORPHANED);
+        mesh.describe(3, "10.0.0.2", "h2");
+        events();
+
+        mesh.register(3, MeshState.verified("a@h2", 1));
+        assertThat(events()).contains(node("returned", "a@h2", 1, 3));
+        assertThat(moves(Phase.LEFT)).noneMatch(it -> it.matches("(withdrawn|lost) .*"));
+    }
+
+    @Test
     void commandsOfReleases_emitNoEvents() {
         for (String tool : List.of("rpc-0a1f-shop", "rabbitmqcli-217-rabbit", "shop_maint_1f3a")) {
             mesh.register(1, MeshState.verified(tool + "@h1", 1));

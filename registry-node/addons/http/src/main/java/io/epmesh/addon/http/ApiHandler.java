@@ -217,7 +217,11 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                                     HttpResponseStatus.BAD_REQUEST,
                                     String.valueOf(e.getMessage())));
         }
-        rejection.ifPresent(reply -> reply(ctx, reply, keepAlive));
+        if (rejection.isPresent()) {
+            reply(ctx, rejection.get(), keepAlive);
+        } else if (hasInputEnded) {
+            ChannelFuture _ = ctx.channel().close(); // see EventStream#userEventTriggered
+        }
     }
 
     private static Reply malformed(Throwable cause) {

@@ -12,6 +12,7 @@ import io.epmesh.names.ClusterState;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
+import io.epmesh.names.ToolNames;
 import io.epmesh.names.table.NameTable;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +34,7 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
         List<NodePattern> patterns = request.links().patterns();
         Set<NodePair> pairs = Set.copyOf(request.links().pairs());
         Set<NodePair> joined = new HashSet<>();
-        Set<String> withCable = new HashSet<>();
+        Set<List<String>> connected = new HashSet<>();
         Map<String, List<NodePattern>> byEnd = new HashMap<>();
         for (CableEntry entry : cables.cables()) {
             CableView cable = entry.cable();
@@ -48,7 +49,7 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
                             .toList();
             joined.addAll(affected);
             if (!affected.isEmpty()) {
-                withCable.addAll(List.of(listed(cable.source()), listed(cable.target())));
+                connected.add(unordered(listed(cable.source()), listed(cable.target())));
             }
             boolean isInDoubt = (affected.isEmpty() && isUnattributed(cable)) || isAmbiguous(cable);
             // Cables from a node carry its real name, but cables to it carry the listed name, whose
@@ -73,9 +74,10 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
                                 link.to().toString()));
             }
         }
+        Map<NodePattern, List<String>> running = new HashMap<>();
         mayBypass(patterns)
-                .filter(it -> !withCable.contains(it.toString()))
-                .flatMap(it -> hiddenByOthers(it, joined))
+                .flatMap(it -> pairsOf(it, joined, running))
+                .filter(it -> connected.add(unordered(it.one(), it.other())))
                 .limit(MAX_BYPASSING)
                 .forEach(warnings::add);
         cables.silent()
@@ -92,8 +94,7 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
                         .flatMap(it -> Stream.of(it.cable().source(), it.cable().target()))
                         .collect(Collectors.toSet());
         Stream<FullName> registered =
-                names.registrations()
-                        .filter(it -> it.state() == NodeEntry.State.UP && it.port() != 0)
+                running()
                         .filter(it ->
                                 !hasRelay(PeerId.parse(it.peer().orElseThrow()))
                                         || (isWhole(it) && !ends.contains(it.node().toString())))
@@ -112,15 +113,37 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
         return names.description(peer).filter(it -> it.relayPort() > 0).isPresent();
     }
 
-    /// A warning for a node without a cable, if the cables of other nodes satisfy its pattern.
-    private Stream<RuleWarning> hiddenByOthers(FullName node, Set<NodePair> joined) {
+    private Stream<NodeEntry> running() {
+        return names.registrations()
+                .filter(it -> it.state() == NodeEntry.State.UP && it.port() != 0)
+                .filter(it -> !ToolNames.isTool(it.node()));
+    }
+
+    /// A warning for each running node on the other side of those links that have some cable.
+    ///
+    /// @param running caches the running nodes of each pattern
+    private Stream<RuleWarning> pairsOf(
+            FullName node, Set<NodePair> joined, Map<NodePattern, List<String>> running) {
         List<NodePattern> own = matching(request.links().patterns(), node.toString());
         return request.links().all().stream()
                 .filter(link -> joined.contains(link.pair()))
                 .filter(link -> own.contains(link.from()) || own.contains(link.to()))
                 .map(link -> own.contains(link.from()) ? link.to() : link.from())
-                .map(it -> new RuleWarning(RuleWarning.Kind.NO_CABLE, "" + node, "" + it))
-                .limit(1);
+                .flatMap(side -> running.computeIfAbsent(side, this::runningOn).stream())
+                .filter(it -> !it.equals(node.toString()))
+                .map(it -> new RuleWarning(RuleWarning.Kind.NO_CABLE, node.toString(), it));
+    }
+
+    private List<String> runningOn(NodePattern side) {
+        List<NodePattern> patterns = request.links().patterns();
+        return running()
+                .map(it -> it.node().toString())
+                .filter(it -> matching(patterns, it).contains(side))
+                .toList();
+    }
+
+    private static List<String> unordered(String one, String other) {
+        return Stream.of(one, other).sorted().toList();
     }
 
     /// The unreachable peers that have a relay and own a matching node. They may still carry

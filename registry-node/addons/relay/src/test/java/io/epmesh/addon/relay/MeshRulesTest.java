@@ -246,16 +246,22 @@ class MeshRulesTest {
     }
 
     @Test
-    void cut_againstAll_namesAMemberWithoutACable() {
+    void cut_againstAll_namesEachNodeToWhichAMemberHasNoCable() {
         mesh.unregister(1, "c");
+        mesh.register(2, MeshState.verified("d@h2", 6));
         mesh.mapMember("member@h3", "10.0.0.3", 4);
         mesh.map("other@h4", "10.0.0.4", 5);
         relay.mesh =
                 CompletableFuture.completedFuture(
-                        new MeshCables(List.of(cable("b@h2", "a@h1")), List.of()));
+                        new MeshCables(
+                                List.of(
+                                        cable("b@h2", "a@h1"),
+                                        cable("d@h2", "a@h1"),
+                                        cable("d@h2", "member@h3")),
+                                List.of()));
 
         assertThat(done(cut("h2", "*")))
-                .containsExactly(new RuleWarning(Kind.NO_CABLE, "member@h3", "*@h2"));
+                .containsExactly(new RuleWarning(Kind.NO_CABLE, "member@h3", "b@h2"));
     }
 
     @Test
@@ -276,7 +282,7 @@ class MeshRulesTest {
         assertThat(done(cut("h1", "h2")))
                 .as("c@h1 has no relay of its own, and the cable of a@h1 must not hide that")
                 .containsExactly(
-                        new RuleWarning(Kind.NO_CABLE, "c@h1", "*@h2"),
+                        new RuleWarning(Kind.NO_CABLE, "c@h1", "b@h2"),
                         new RuleWarning(Kind.SILENT, "h3 (id)", ""));
         assertThat(outcome(rules.cables()).cables())
                 .extracting(it -> it.peer() + " " + it.cable().source())
