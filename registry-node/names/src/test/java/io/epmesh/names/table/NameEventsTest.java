@@ -189,7 +189,7 @@ class NameEventsTest {
         events();
 
         mesh.register(3, MeshState.verified("a@h2", 1));
-        assertThat(events()).contains(node("returned", "a@h2", 1, 3));
+        assertThat(events()).singleElement().asString().startsWith("returned node=a@h2");
         assertThat(moves(Phase.LEFT)).noneMatch(it -> it.matches("(withdrawn|lost) .*"));
     }
 
