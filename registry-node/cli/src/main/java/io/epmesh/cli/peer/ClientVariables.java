@@ -33,26 +33,6 @@ final class ClientVariables {
     /// In their default embedded mode, Mix and rebar3 releases would not load the client's modules.
     private static final List<String> MODES = List.of("RELEASE_MODE", "CODE_LOADING_MODE");
 
-    private static final String SCRIPT =
-            """
-            # Sets the variables of "epmesh env --client" without starting Java. Source this file
-            # with epmesh_erlang set to its directory.
-            case " ${ERL_AFLAGS-} " in
-            *" %1$s "*) ;;
-            *) export ERL_AFLAGS="-pa ${epmesh_erlang:?}/epmesh/ebin %1$s %2$s${ERL_AFLAGS:+ $ERL_AFLAGS}" ;;
-            esac
-            export %3$s=interactive
-            epmesh_inetrc=${EPMESH_DATA_DIR:-/var/lib/epmesh}/inetrc
-            if [ -r "$epmesh_inetrc" ]; then
-                export ERL_INETRC="${ERL_INETRC:-$epmesh_inetrc}"
-            else
-                # The peer has never run. A node would lack the mesh's host names until its restart.
-                case ${RELEASE_COMMAND-} in
-                start* | daemon*) eval "$("$epmesh_erlang/../../bin/epmesh" env --client)" ;;
-                esac
-            fi
-            """;
-
     private ClientVariables() {}
 
     /// Prints the package's `lib/erlang/env.sh`, for `bin/package`.
@@ -61,7 +41,25 @@ final class ClientVariables {
     }
 
     static String script() {
-        return SCRIPT.formatted(SWITCHES, PRELOAD, String.join("=interactive ", MODES));
+        return """
+        # Sets the variables of "epmesh env --client" without starting Java. Source this file
+        # with epmesh_erlang set to its directory.
+        case " ${ERL_AFLAGS-} " in
+        *" %1$s "*) ;;
+        *) export ERL_AFLAGS="-pa ${epmesh_erlang:?}/epmesh/ebin %1$s %2$s${ERL_AFLAGS:+ $ERL_AFLAGS}" ;;
+        esac
+        export %3$s=interactive
+        epmesh_inetrc=${EPMESH_DATA_DIR:-/var/lib/epmesh}/inetrc
+        if [ -r "$epmesh_inetrc" ]; then
+            export ERL_INETRC="${ERL_INETRC:-$epmesh_inetrc}"
+        else
+            # The peer has never run. A node would lack the mesh's host names until its restart.
+            case ${RELEASE_COMMAND-} in
+            start* | daemon*) eval "$("$epmesh_erlang/../../bin/epmesh" env --client)" ;;
+            esac
+        fi
+        """
+                .formatted(SWITCHES, PRELOAD, String.join("=interactive ", MODES));
     }
 
     /// @param environment the variables that are set now
