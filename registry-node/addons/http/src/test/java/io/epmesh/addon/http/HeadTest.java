@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,10 +35,16 @@ class HeadTest {
             for (int i = 0; i < 2; i++) { // over one connection
                 HttpResponse<String> head = send(client, HttpRequest.newBuilder(uri).HEAD());
                 assertThat(head.statusCode()).isEqualTo(got.statusCode());
-                assertThat(head.headers()).isEqualTo(got.headers());
+                assertThat(head.headers().map()).containsOnlyKeys(got.headers().map().keySet());
+                assertThat(withoutDate(head)).isEqualTo(withoutDate(got));
                 assertThat(head.body()).isEmpty();
             }
         }
+    }
+
+    private static HttpHeaders withoutDate(HttpResponse<String> response) {
+        return HttpHeaders.of(
+                response.headers().map(), (name, _) -> !name.equalsIgnoreCase("date"));
     }
 
     private static HttpResponse<String> send(HttpClient client, HttpRequest.Builder request)
