@@ -15,7 +15,7 @@ parse(One) when is_binary(One) ->
     parse([One]);
 parse(Several) when is_list(Several) ->
     try
-        {ok, [<<_/binary>> = unicode:characters_to_binary(Pattern) || Pattern <- Several]}
+        {ok, [<<_/bits>> = unicode:characters_to_binary(Pattern) || Pattern <- Several]}
     catch
         error:_NotText -> error
     end;
@@ -29,13 +29,13 @@ matches(Node, Patterns) ->
 %% Goes back only to the last star, so it takes at most as many steps as the product of the lengths.
 match(<<"*">>, _Name, _Star) ->
     true;
-match(<<"*", Pattern/binary>>, Name, _Star) ->
+match(<<"*", Pattern/bits>>, Name, _Star) ->
     match(Pattern, Name, {Pattern, Name});
-match(<<C/utf8, Pattern/binary>>, <<D/utf8, Name/binary>>, Star) when C =:= D; C =:= $? ->
+match(<<C/utf8, Pattern/bits>>, <<D/utf8, Name/bits>>, Star) when C =:= D; C =:= $? ->
     match(Pattern, Name, Star);
 match(<<>>, <<>>, _Star) ->
     true;
-match(_, _, {Pattern, <<_/utf8, Name/binary>>}) ->
+match(_, _, {Pattern, <<_/utf8, Name/bits>>}) ->
     match(Pattern, Name, {Pattern, Name});
 match(_, _, _) ->
     false.

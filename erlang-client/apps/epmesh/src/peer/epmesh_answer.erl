@@ -1,7 +1,7 @@
 %% Turns a peer's answer into the caller's result. Shared by epmesh_requests and epmesh_exchange.
 -module(epmesh_answer).
 
--export([warn/1, result/2]).
+-export([entries/2, warn/1, result/2]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -26,3 +26,15 @@ result({error, _} = Error, _) -> Error;
 result({part, false, Part}, Parts) -> {ok, lists:append(lists:reverse([Part | Parts]))};
 result({found, Node}, _) -> {ok, Node};
 result(Answer, _) -> {ok, Answer}.
+
+%% The matching entries in the result of a request for names.
+-spec entries(epmesh_pattern:patterns(), {ok, [epmesh_codec:node_record()]} | {error, Failure}) ->
+    [epmesh_codec:node_info()] | {error, Failure}.
+entries(Patterns, {ok, Records}) ->
+    %% COMPAT(0.10.0): its peers ignore a request's patterns if there are several.
+    [
+        epmesh_entry_codec:node_info(Record)
+     || {Node, _, Record} <- Records, epmesh_pattern:matches(Node, Patterns)
+    ];
+entries(_Patterns, {error, _} = Error) ->
+    Error.

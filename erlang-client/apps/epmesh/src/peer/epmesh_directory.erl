@@ -1,7 +1,7 @@
 %% The entries of the mesh: from this node's table if that has the answer, otherwise from the peer.
 -module(epmesh_directory).
 
--export([names/1, names_at_once/1, names_of_host/2, names_at_peer/1, matching/2]).
+-export([names/1, names_at_once/1, names_of_host/2, names_at_peer/1]).
 -export([lookup/1, lookup_at_peer/1, confirmed/1, ask/2, peer/1, peers/1]).
 
 -import(epmesh_times, [ms/1]).
@@ -19,7 +19,7 @@ names(Patterns) ->
 -spec names_at_once(epmesh_pattern:patterns()) -> [epmesh_codec:node_info()].
 names_at_once(Patterns) ->
     Ask = fun() -> epmesh_session:request({names, Patterns, undefined}, ms(current_port)) end,
-    case epmesh_session:has_cached(Patterns) orelse matching(Patterns, Ask()) of
+    case epmesh_session:has_cached(Patterns) orelse epmesh_answer:entries(Patterns, Ask()) of
         Entries when is_list(Entries) -> Entries;
         _CachedOrLate -> epmesh_names:entries(Patterns)
     end.
@@ -27,7 +27,8 @@ names_at_once(Patterns) ->
 %% Like names/1, but always asks the peer.
 -spec names_at_peer(epmesh_pattern:patterns()) -> listing().
 names_at_peer(Patterns) ->
-    matching(Patterns, epmesh_session:request({names, Patterns, undefined}, ms(request))).
+    Answer = epmesh_session:request({names, Patterns, undefined}, ms(request)),
+    epmesh_answer:entries(Patterns, Answer).
 
 %% At least the entries that have one of these host parts, or are registered at that peer.
 -spec names_of_host(Hosts :: [binary()], Peer :: binary() | undefined) -> listing().
@@ -37,20 +38,9 @@ names_of_host(Hosts, Peer) ->
             epmesh_names:entries([<<"*">>]);
         false ->
             Patterns = [<<"*@", Host/binary>> || Host <- Hosts],
-            matching([<<"*">>], epmesh_session:request({names, Patterns, Peer}, ms(request)))
+            Answer = epmesh_session:request({names, Patterns, Peer}, ms(request)),
+            epmesh_answer:entries([<<"*">>], Answer)
     end.
-
-%% The matching entries in a peer's answer.
--spec matching(epmesh_pattern:patterns(), {ok, list()} | {error, epmesh_session:failure()}) ->
-    listing().
-matching(Patterns, {ok, Records}) ->
-    %% COMPAT(0.10.0): its peers ignore the patterns of a request, and list all names.
-    [
-        epmesh_entry_codec:node_info(Record)
-     || {Node, _, Record} <- Records, epmesh_pattern:matches(Node, Patterns)
-    ];
-matching(_Patterns, {error, _} = Error) ->
-    Error.
 
 -spec lookup(Node :: binary()) ->
     {ok, epmesh_codec:node_info()} | {error, not_found | epmesh_session:failure()}.

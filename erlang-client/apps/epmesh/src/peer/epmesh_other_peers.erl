@@ -59,7 +59,7 @@ add_names(Patterns, Entries) ->
 
 names_if_apart(Peer, Patterns, Reached) ->
     case is_apart(ask(Peer, peers), Reached) of
-        true -> epmesh_directory:matching(Patterns, ask(Peer, {names, Patterns, undefined}));
+        true -> epmesh_answer:entries(Patterns, ask(Peer, {names, Patterns, undefined}));
         false -> []
     end.
 
