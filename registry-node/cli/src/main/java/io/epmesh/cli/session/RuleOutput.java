@@ -103,7 +103,7 @@ final class RuleOutput {
             }
             return node.filter(it -> isFirst && it.peer().isEmpty() && ofHost.isEmpty())
                     .map(_ ->
-                            ("%s has no peer, so only the connections that nodes open to it through their own peer's relay can be cut.")
+                            "%s has no peer, so only the connections that nodes open to it through their own peer's relay can be cut."
                                     .formatted(side));
         } catch (MeshClientException unknown) {
             return Optional.empty(); // the rule is stored, and the general advice is still true
