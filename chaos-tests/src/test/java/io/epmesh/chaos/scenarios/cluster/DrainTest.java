@@ -94,7 +94,9 @@ final class DrainTest {
         assertThat(node.eval(create)).isEqualTo("{atomic,ok}");
     }
 
-    /// The sender has no client, so nothing tells it that the node drains.
+    /// The sender has no client, so nothing tells it that the node drains. Nor can it reach the
+    /// container's epmd. If both dial at once, the greater name's attempt is kept, so that must be
+    /// the container's.
     @ParameterizedTest
     @EnumSource
     void drain_whileANodeKeepsSending_separatesNoOthers_andSaysThatItIsConnected(Otp otp)
@@ -106,7 +108,7 @@ final class DrainTest {
                     List.of(
                             hosts.start(1, "shop", "", ""),
                             hosts.start(2, "shop", SHOP, MODULE),
-                            hosts.start(4, "shop2", SHOP, MODULE));
+                            hosts.start(4, "shopz", SHOP, MODULE));
             for (ErlangNode other : others) {
                 eventually().until(() -> other.eval("length(nodes()).").equals("3"));
                 other.eval("global:sync(), " + RECORD);
