@@ -13,7 +13,8 @@ http=http://127.0.0.1:4371
 export EPMESH_OPERATOR_FILE=$work/token
 
 start_peer() {
-    "$epmesh" start --data-dir "$work/data" --host-name h1 --operator-file "$work/token" >"$work/log" 2>&1 &
+    "$epmesh" start --data-dir "$work/data" --host-name h1 --operator-file "$work/token" \
+        --relay all >"$work/log" 2>&1 &
     peer=$!
     until timeout 120 epmd -names >/dev/null 2>&1; do
         kill -0 "$peer"
@@ -36,11 +37,11 @@ settle() {
 }
 
 # once LABEL COMMAND...: records how many milliseconds the command takes. Exit code 1 is accepted,
-# which doctor gives because no mapped node runs.
+# which doctor and cut give because no mapped node runs.
 once() {
     local start=${EPOCHREALTIME//[.,]/} code=0
     "${@:2}" >"$work/output" 2>&1 || code=$?
-    if ((code > 1)) || [[ $code == 1 && $1 != *doctor* ]]; then
+    if ((code > 1)) || [[ $code == 1 && $1 != *doctor* && $1 != *cut* ]]; then
         echo "bench: $1 failed: $(tail -n 3 "$work/output")" >&2
         exit 2
     fi
@@ -116,10 +117,10 @@ one_round() {
     from_erlang
 }
 
-# measure NAMES HOSTS. One name is left free for the mappings that the rounds add.
+# measure NAMES HOSTS. Room is left for the mappings and rules that the rounds add.
 measure() {
     times=$work/times.$1.$2
-    seq $(($1 - 2)) | awk -v hosts="$2" \
+    seq $(($1 - 3 * rounds - 2)) | awk -v hosts="$2" \
         '{ printf "worker%d@host%d 192.0.2.1:%d\n", $1, ($1 - 1) % hosts, 1024 + $1 % 60000 }' >"$work/list"
     echo 'only@other 192.0.2.2:1' >>"$work/list"
     start_peer
