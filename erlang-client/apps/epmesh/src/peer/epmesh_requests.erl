@@ -18,7 +18,7 @@
     from :: gen_statem:from() | none,
     request :: epmesh_codec:request(),
     timer :: reference(),
-    parts = [] :: [list()]
+    parts = [] :: [binary()]
 }).
 -record(requests, {
     next = 1 :: pos_integer(),
@@ -146,10 +146,12 @@ from_here(Nodes, Peer) ->
 answer(Number, Answer, #requests{pending = Pending} = Requests) ->
     case {Pending, Answer} of
         {#{Number := #request{parts = Parts} = Request}, {part, true, Part}} ->
-            Longer = Request#request{parts = [Part | Parts]},
+            %% As terms, the parts of a long list would be copied by each garbage collection.
+            Longer = Request#request{parts = [term_to_binary(Part) | Parts]},
             Requests#requests{pending = Pending#{Number := Longer}};
         {#{Number := #request{parts = Parts} = Request}, _Last} ->
-            ok = finish(Request, epmesh_answer:result(Answer, Parts)),
+            Earlier = lists:map(fun binary_to_term/1, Parts),
+            ok = finish(Request, epmesh_answer:result(Answer, Earlier)),
             Requests#requests{pending = maps:remove(Number, Pending)};
         _NobodyWaits ->
             Requests
