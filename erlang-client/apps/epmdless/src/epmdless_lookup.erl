@@ -53,14 +53,14 @@ endpoint(Name, Host, Family, Fallback, InMesh) ->
     end.
 
 unmapped(Name, Host, Family, Fallback, InMesh) ->
-    case tunnel_port(Name, Host) of
+    case fixed_port(Name, Host) of
         {ok, Port} -> named(Host, Port, Family);
         error -> by_name(Name, Host, Family, Fallback, InMesh(Name, Host, Family))
     end.
 
 %% A remote shell that sets EPMDLESS_REMSH_PORT for a loopback name, such as app@127.0.0.1, wants
-%% whatever listens at that port. That is often a tunnel, so the mesh is not asked.
-tunnel_port(Name, Host) ->
+%% whatever listens at that port. That is often forwarded by ssh, so the mesh is not asked.
+fixed_port(Name, Host) ->
     IsShell = epmesh_self:listener() =:= undefined andalso not epmesh_self:is_forwarded(),
     case epmesh_text:full_name(Name, Host) of
         {ok, Node} when IsShell ->

@@ -21,7 +21,7 @@ setupTimer_getsTheSameMessageAsFromOtp_test() ->
     _ = dist_util:reset_timer(Timer),
     Expected = Next(),
     _ = spawn_link(fun() ->
-        ok = epmesh_setup_timer:adopt(Found),
+        ok = epmesh_setup_timer:take_over(Found),
         ok = epmesh_setup_timer:restart()
     end),
     ?assertEqual(Expected, Next()),

@@ -6,6 +6,7 @@
 
 -export([all/0]).
 -export([moduleDependencies_haveNoCycle/1, directories_callOnlyEarlierOnes/1]).
+-export([relay_isCalledOnlyAtItsBoundary/1]).
 
 %% The directories of apps/epmesh/src, and last that directory itself.
 -define(LAYERS, [
@@ -23,18 +24,38 @@
 ]).
 
 all() ->
-    [moduleDependencies_haveNoCycle, directories_callOnlyEarlierOnes].
+    [
+        moduleDependencies_haveNoCycle,
+        directories_callOnlyEarlierOnes,
+        relay_isCalledOnlyAtItsBoundary
+    ].
 
 moduleDependencies_haveNoCycle(_Config) ->
     ?assertEqual([], query("components strict ME")).
 
-directories_callOnlyEarlierOnes(_Config) ->
+relay_isCalledOnlyAtItsBoundary(_Config) ->
+    Relay = [It || {It, In} <- maps:to_list(directories()), In =:= "relay" orelse In =:= "stream"],
+    Calls = [
+        {From, To}
+     || {{From, _, _}, {Module, _, _} = To} <- query("XC"),
+        lists:member(Module, Relay),
+        not lists:member(From, Relay)
+    ],
+    ?assertEqual(
+        [{epmesh, {epmesh_streams_api, info, 0}}, {epmesh_lookup, {epmesh_route, address, 1}}],
+        lists:usort(Calls)
+    ).
+
+directories() ->
     Sources = filename:join(epmesh_tree:root(), "erlang-client/apps/epmesh/src"),
-    Directories = maps:from_list([
+    maps:from_list([
         {list_to_atom(filename:basename(File, ".erl")), filename:dirname(File)}
      || File <- filelib:wildcard("**/*.erl", Sources)
-    ]),
-    ?assertEqual(lists:sort(?LAYERS), lists:usort(maps:values(Directories))),
+    ]).
+
+directories_callOnlyEarlierOnes(_Config) ->
+    Directories = directories(),
+?assertEqual(lists:sort(?LAYERS), lists:usort(maps:values(Directories))),
     Ranks = maps:from_list(lists:zip(?LAYERS, lists:seq(1, length(?LAYERS)))),
     Rank = fun(Module) -> map_get(map_get(Module, Directories), Ranks) end,
     [_ | _] = Calls = [

@@ -20,7 +20,7 @@ listen_bytesThatCameWithTheAnswer_areNotLost_test() ->
         ok = gen_tcp:send(Socket, Data)
     end,
     with_peer(Echo, fun() ->
-        {ok, Address, Port} = epmesh_caller:listen(?NODE, inet),
+        {ok, Address, Port, 6} = epmesh_route:proxy(?NODE, inet),
         {ok, Socket} = gen_tcp:connect(Address, Port, [binary, {active, false}]),
         ?assertEqual({ok, <<"early">>}, gen_tcp:recv(Socket, 5, ?HANG)),
         ?assertEqual({error, econnrefused}, gen_tcp:connect(Address, Port, [])),
@@ -37,7 +37,7 @@ listen_peerAnnouncesADelay_restartsDistributionsTimer_test() ->
     Timer = dist_util:start_timer(?HANG),
     1 = erlang:trace(Timer, true, ['receive']),
     with_peer(Delay, fun() ->
-        {ok, Address, Port} = epmesh_caller:listen(?NODE, inet),
+        {ok, Address, Port, 6} = epmesh_route:proxy(?NODE, inet),
         {ok, Socket} = gen_tcp:connect(Address, Port, [binary, {active, false}]),
         ?assertEqual({ok, <<"joined">>}, gen_tcp:recv(Socket, 6, ?HANG))
     end),
@@ -68,7 +68,7 @@ session_closedByTheForward_triesAgainSoon_test() ->
 reason() ->
     {error, Reason} = epmesh_exchange:connect(?NODE, ?HANG),
     Start = "epmesh: cannot reach b@h2 through EPMESH_VIA=" ++ os:getenv("EPMESH_VIA") ++ ": ",
-    string:prefix(unicode:characters_to_list(epmesh_caller:explain(?NODE, Reason)), Start).
+    string:prefix(unicode:characters_to_list(epmesh_outage:explain(?NODE, Reason)), Start).
 
 with_peer(Script, Test) ->
     {ok, Listener} = gen_tcp:listen(0, [binary, {ip, {127, 0, 0, 1}}, {active, false}]),

@@ -6,7 +6,7 @@
 %% Whether the variable takes the place of the application's setting.
 -spec applies() -> boolean().
 applies() ->
-    variable() =/= "" andalso epmesh_situation:peer() =/= forwarded andalso
+    variable() =/= "" andalso epmesh_situation:fact(registers) andalso
         lists:member(net_kernel:epmd_module(), [epmesh_epmd, epmdless_client, epmdless_static]).
 
 -spec is_on() -> boolean().

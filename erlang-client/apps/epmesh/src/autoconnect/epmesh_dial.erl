@@ -67,8 +67,8 @@ address(Node) ->
     end.
 
 is_open(#{node := Node} = Entry) ->
-    case epmesh_caller:carries(Entry) of
-        true -> epmesh_caller:check(Node) =:= ok;
+    case epmesh_situation:needs_peer(Entry) of
+        true -> epmesh_exchange:check(Node) =:= ok;
         false -> accepts(Entry)
     end.
 

@@ -149,7 +149,7 @@ retry_session() ->
 %% In a container, a port that the container engine forwards looks like that epmd until the peer
 %% listens.
 is_at_local_epmd() ->
-    epmesh_shared_state:outage() =:= plain_epmd andalso epmesh_situation:peer() =/= remote.
+    epmesh_shared_state:outage() =:= plain_epmd andalso not epmesh_situation:fact(has_own_epmd).
 
 %% Logs that the node starts although the obstacle remains.
 -spec report(obstacle(), wait()) -> ok.

@@ -195,7 +195,7 @@ host_text(Name) -> Name.
 inherited_port(Same, Same) -> "";
 inherited_port(_, _) -> ":" ++ integer_to_list(epmd_port()) ++ " (the port of ERL_EPMD_PORT)".
 
-%% Logs a malformed EPMESH_PEER. epmesh_caller reports a malformed EPMESH_VIA with each connection.
+%% Logs a malformed EPMESH_PEER. The relay reports a malformed EPMESH_VIA with each connection.
 -spec check_setting() -> ok.
 check_setting() ->
     case {variable(), configured(epmd_port())} of

@@ -9,7 +9,7 @@
 %% does not, the timer is left alone.
 -module(epmesh_setup_timer).
 
--export([find/0, adopt/1, restart/0]).
+-export([find/0, take_over/1, restart/0]).
 
 -export_type([timer/0]).
 
@@ -27,12 +27,12 @@ is_timer(Link) ->
         process_info(Link, initial_call) =:= {initial_call, {dist_util, setup_timer, 2}}.
 
 %% Makes restart/0 in the calling process apply to this timer.
--spec adopt(timer()) -> ok.
-adopt(Timer) ->
+-spec take_over(timer()) -> ok.
+take_over(Timer) ->
     _ = put(?MODULE, Timer),
     ok.
 
-%% Restarts the timer that the calling process has adopted, if any.
+%% Restarts the timer that the calling process has taken over, if any.
 -spec restart() -> ok.
 restart() ->
     case get(?MODULE) of

@@ -4,7 +4,7 @@
 -module(epmesh_shared_state).
 
 -export([create/0, delete/0]).
--export([set_peer/1, peer_features/0, asks_for_routes/0, stream_address/0]).
+-export([set_peer/1, peer_features/0, asks_for_routes/0, set_observer/1, observer/0]).
 -export([peer_id/0, set_outage/1, outage/0, is_first_warning/1]).
 -export([set_current_generation/1, current_generation/0]).
 -export([set_stop_reason/1, stop_reason/0, peer_address/0, skip_peer/0, skipped_peers/0]).
@@ -22,7 +22,7 @@
     session := reference(),
     ask_for_routes := boolean(),
     through_peer := boolean(),
-    stream_address := inet:ip_address() | undefined,
+    own_address := inet:ip_address() | undefined,
     has_other_peers := boolean(),
     address := inet:ip_address() | undefined,
     stop_reason => stop_reason()
@@ -62,9 +62,6 @@ session() -> of_peer(session, none).
 -spec asks_for_routes() -> boolean().
 asks_for_routes() -> of_peer(ask_for_routes, false).
 
--spec stream_address() -> inet:ip_address() | undefined.
-stream_address() -> of_peer(stream_address, undefined).
-
 %% Whether EPMESH_PEER lists other peers that this node may use.
 -spec has_other_peers() -> boolean().
 has_other_peers() -> of_peer(has_other_peers, false).
@@ -81,6 +78,14 @@ set_stop_reason(Why) -> set(peer, (peer_features())#{stop_reason => Why}).
 stop_reason() -> of_peer(stop_reason, none).
 
 of_peer(Key, Default) -> maps:get(Key, peer_features(), Default).
+
+%% Written by epmesh_observer.
+
+-spec set_observer(epmesh_observer:observer()) -> ok.
+set_observer(Observer) -> set_if_started(observer, Observer).
+
+-spec observer() -> epmesh_observer:observer() | none.
+observer() -> get(observer, none).
 
 %% Why there is no connection to the peer, or undefined if there is one. Written by epmesh_session.
 

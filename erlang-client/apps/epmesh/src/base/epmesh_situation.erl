@@ -1,24 +1,50 @@
-%% Decides where this VM runs in relation to its peer (the epmesh daemon), and whether it is a node
-%% or a command-line tool. The client's README has a table of what follows from each answer. No
-%% function here calls a server of the client or asks DNS, which may hang while the peer is down.
+%% Says what follows from where this VM runs in relation to its peer (the epmesh daemon), and
+%% whether it is a node or a command-line tool. No function here calls a server of the client or
+%% asks DNS, which may hang while the peer is down.
 -module(epmesh_situation).
 
--export([peer/0, direct_peer/0, relay/0, detect_remote_peer/0, needs_peer/0]).
+-export([facts/0, facts/1, fact/1, relay/0, detect_remote_peer/0, needs_peer/0, needs_peer/1]).
 -export([is_tool/0, is_escript/0, is_users_escript/0]).
 
-%% Where the peer is. A remote peer is on another host, as for a container or a host without a peer.
-%% Both have their own epmd, and do not share their loopback with the peer. A forwarded peer is
-%% behind the port of EPMESH_VIA.
--spec peer() -> local | remote | forwarded.
-peer() ->
+-export_type([facts/0, relay/0]).
+
+%% - shares_host: the peer has this node's addresses and its resolver.
+%% - shares_loopback: a connection to loopback reaches the nodes of the peer's host.
+%% - has_own_epmd: the epmd on loopback is not the peer, and may know other nodes.
+%% - registers: the node has a name in the mesh, and may connect by itself.
+%% - dials_directly: the node can open connections without its peer.
+-type fact() :: shares_host | shares_loopback | has_own_epmd | registers | dials_directly.
+-type facts() :: #{
+    shares_host := boolean(),
+    shares_loopback := boolean(),
+    has_own_epmd := boolean(),
+    registers := boolean(),
+    dials_directly := boolean()
+}.
+-type relay() :: none | offered | required.
+
+-spec fact(fact()) -> boolean().
+fact(Name) -> map_get(Name, facts()).
+
+-spec facts() -> facts().
+facts() ->
     case epmesh_self:is_forwarded() of
-        true -> forwarded;
-        false -> direct_peer()
+        true -> facts(forwarded);
+        false -> facts(place(epmesh_shared_state:has_remote_peer()))
     end.
 
-%% Like peer/0, but faster, because it does not look for EPMESH_VIA. A forwarded peer is `local`.
--spec direct_peer() -> local | remote.
-direct_peer() -> place(epmesh_shared_state:has_remote_peer()).
+-spec facts(local | remote | forwarded) -> facts().
+facts(local) ->
+    #{shares_host => true, shares_loopback => true, has_own_epmd => false, registers => true,
+        dials_directly => true};
+%% A container, or a host without a peer.
+facts(remote) ->
+    #{shares_host => false, shares_loopback => false, has_own_epmd => true, registers => true,
+        dials_directly => true};
+%% The peer is behind the port of EPMESH_VIA, and opens each connection.
+facts(forwarded) ->
+    #{shares_host => false, shares_loopback => true, has_own_epmd => false, registers => false,
+        dials_directly => false}.
 
 place(unknown) -> place(detect_remote_peer());
 place(true) -> remote;
@@ -27,7 +53,7 @@ place(false) -> local.
 %% What the last peer has said about its relay. If that is offered, the peer names a route for each
 %% connection. If it is required, that holds while the peer is down too: a direct connection would
 %% be in clear text, and might reach another container.
--spec relay() -> none | offered | required.
+-spec relay() -> relay().
 relay() ->
     case epmesh_shared_state:peer_features() of
         #{through_peer := true} -> required;
@@ -35,7 +61,7 @@ relay() ->
         _ -> none
     end.
 
-%% Whether peer/0 would be `remote`, without the saved answer.
+%% Whether EPMESH_PEER seems to name only other hosts.
 -spec detect_remote_peer() -> boolean().
 detect_remote_peer() ->
     case {epmesh_self:is_forwarded(), epmesh_connector:peers()} of
@@ -46,7 +72,15 @@ detect_remote_peer() ->
 %% Whether this VM can connect to other nodes only through its peer.
 -spec needs_peer() -> boolean().
 needs_peer() ->
-    epmesh_self:is_forwarded() orelse relay() =:= required.
+    not fact(dials_directly) orelse relay() =:= required.
+
+%% The same for one entry. A container connects directly if the entry comes from a static-port rule,
+%% or has only a host name for the container to resolve.
+-spec needs_peer(epmesh:entry() | undefined) -> boolean().
+needs_peer(#{source := Source, address := Address}) when Source =/= static, is_tuple(Address) ->
+    needs_peer();
+needs_peer(_) ->
+    not fact(dials_directly).
 
 %% Whether this VM runs a command-line tool, such as a release's rpc or rabbitmqctl. Tools need
 %% special handling: they inherit the variables meant for the application's node, and scripts parse

@@ -90,7 +90,7 @@ text(no_route, Node, _) ->
     Doctor = epmesh_shell_line:advice("epmesh doctor", [Node]),
     {"The peer's relay has no route to ~ts. Run ~ts.", [Node, Doctor]};
 text(via, Node, #{reason := Reason}) ->
-    {"~ts", [epmesh_caller:explain(Node, Reason)]};
+    {"~ts", [epmesh_outage:explain(Node, Reason)]};
 text(no_epmd, Node, #{reason := Reason} = Facts) ->
     {
         "The epmd of ~ts cannot be reached at ~s (~s). Start a peer there. If one runs, check its"

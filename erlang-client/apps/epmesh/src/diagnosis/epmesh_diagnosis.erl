@@ -225,7 +225,7 @@ ask_epmd(Epmd, Node, Name, Address) ->
 %% type, and the mesh does not know the nodes of hosts without a peer.
 check_type(Name, Address) ->
     Endpoint = {Address, epmesh_connector:epmd_port()},
-    IsDirect = epmesh_situation:peer() =/= forwarded,
+    IsDirect = epmesh_situation:fact(dials_directly),
     case IsDirect andalso epmesh_epmd_query:node_type(Endpoint, Name) =:= hidden of
         true -> unknown(not_beam, #{});
         false -> ok
@@ -259,7 +259,7 @@ connect({Address, Port}) ->
 %% If the connection goes through the peer, only the peer knows why a node is unreachable.
 check_via(Node) ->
     case is_carried(Node) of
-        true -> check_carrier(epmesh_caller:check(Node));
+        true -> check_carrier(epmesh_exchange:check(Node));
         false -> ok
     end.
 
@@ -267,8 +267,8 @@ check_carrier(ok) -> ok;
 check_carrier({error, Reason}) -> pang(via, #{reason => Reason}).
 
 is_carried(Node) ->
-    epmesh_situation:peer() =:= forwarded orelse
-        (epmesh_situation:relay() =:= required andalso epmesh_caller:carries(entry(Node))).
+    not epmesh_situation:fact(dials_directly) orelse
+        (epmesh_situation:needs_peer() andalso epmesh_situation:needs_peer(entry(Node))).
 
 %% Checks whether a node that did not answer TLS speaks clear text. The handshake expects an empty
 %% node name, which never matches, so it stops before the cookie is used.
@@ -384,7 +384,7 @@ first_cut(Node) ->
 check_cuts(Node, Port) ->
     case epmesh_directory:lookup(Node) of
         {ok, #{port := Registered} = Entry} ->
-            case Port =/= Registered orelse epmesh_caller:carries(Entry) of
+            case Port =/= Registered orelse epmesh_situation:needs_peer(Entry) of
                 true -> check_uncut(cuts(Node));
                 false -> ok
             end;

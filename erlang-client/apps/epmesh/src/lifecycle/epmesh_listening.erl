@@ -26,8 +26,8 @@ register_node(Name, Port, Driver) ->
     end.
 
 register_own(Node, Port, Family, Creation) ->
-    case {epmesh_situation:peer(), self() =:= whereis(net_kernel)} of
-        {forwarded, _} -> {ok, -1};
+    case {epmesh_situation:fact(registers), self() =:= whereis(net_kernel)} of
+        {false, _} -> {ok, -1};
         {_, true} -> register_starting(Node, Port, Family, Creation);
         {_, false} -> epmesh_registration:register(Node, Port, Family, on_taken())
     end.
@@ -37,9 +37,9 @@ register_starting(Node, Port, Family, Creation) ->
         node => Node, port => Port, family => Family, creation => Creation
     }),
     Result =
-        case epmesh_situation:peer() of
-            remote -> register_in_container(Node, Port, Family, epmesh_situation:is_tool());
-            _ -> epmesh_registration:register(Node, Port, Family, on_taken())
+        case epmesh_situation:fact(has_own_epmd) of
+            true -> register_in_container(Node, Port, Family, epmesh_situation:is_tool());
+            false -> epmesh_registration:register(Node, Port, Family, on_taken())
         end,
     case Result of
         {ok, _} -> epmesh_boot:connect();

@@ -17,7 +17,8 @@ init([]) ->
     ok = epmesh_shared_state:set_has_remote_peer(HasRemotePeer),
     ok = epmesh_peer_choice:use_own([It || HasRemotePeer, It <- epmesh_own_peer:at_epmd_port()]),
     Servers =
-        [epmesh_streams, epmesh_session, epmesh_registration, epmesh_name_status] ++
+        [Relay || {module, Relay} <- [code:ensure_loaded(epmesh_streams)]] ++
+            [epmesh_session, epmesh_registration, epmesh_name_status] ++
             [epmesh_local_registration || HasRemotePeer],
     Children = resolver() ++ lists:map(fun epmesh_restarter:child_spec/1, Servers),
     {ok, {#{strategy => one_for_one, intensity => 1000000, period => 1}, Children}}.

@@ -2,7 +2,7 @@
 %% a relay reaches. A peer (the epmesh daemon) relays only for the hosts in its register-allow.
 %%
 %% A container's address may also be routed, so the problem is reported only if it does not answer.
--module(epmesh_relay_permission).
+-module(epmesh_container_warning).
 
 -export([check/2, run/2]).
 
@@ -20,7 +20,7 @@ check(Record, Address) ->
     end.
 
 is_member_without_peer() ->
-    epmesh_situation:peer() =:= remote andalso not epmesh_shared_state:may_register() andalso
+    epmesh_situation:fact(has_own_epmd) andalso not epmesh_shared_state:may_register() andalso
         epmesh_self:listener() =/= undefined andalso not epmesh_situation:is_tool().
 
 %% The problem stays reported for as long as this process lives.

@@ -78,7 +78,7 @@ locality(#{explicit_host := true}, _Address) ->
     remote;
 locality(#{source := Source, peer := Peer}, Address) ->
     MayBeHere = Source =:= mapping orelse Peer =:= epmesh_shared_state:peer_id(),
-    case MayBeHere andalso epmesh_situation:peer() =/= remote of
+    case MayBeHere andalso epmesh_situation:fact(shares_loopback) of
         true -> by_source(source(Address), Address);
         false -> remote
     end.

@@ -51,11 +51,11 @@ is_at(Address, #{peer := Peer, address := Listed} = Entry) ->
     IsAtOwnPeer = Peer =:= epmesh_shared_state:peer_id(),
     IsOtherOfOwnPeer =
         IsAtOwnPeer andalso lists:member(Address, maps:get(other_addresses, Entry, [])),
-    case {epmesh_this_host:is_own_address(Address), epmesh_situation:peer()} of
-        {false, local} when IsOtherOfOwnPeer -> false;
+    case {epmesh_this_host:is_own_address(Address), epmesh_situation:fact(shares_host)} of
+        {false, true} when IsOtherOfOwnPeer -> false;
         {false, _} -> lists:member(Address, maps:get(host_addresses, Entry, [Listed]));
-        {true, local} -> IsAtOwnPeer orelse epmesh_this_host:is_own_address(Listed);
-        {true, _} -> IsAtOwnPeer andalso epmesh_this_host:is_own_address(Listed)
+        {true, true} -> IsAtOwnPeer orelse epmesh_this_host:is_own_address(Listed);
+        {true, false} -> IsAtOwnPeer andalso epmesh_this_host:is_own_address(Listed)
     end.
 
 others_at(Address, #{node := Node, conflicting := IsOneOfSeveral}) ->

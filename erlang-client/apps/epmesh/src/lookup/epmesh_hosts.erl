@@ -9,8 +9,8 @@
     {ok | mapped, [{string(), inet:port_number()}]} | unknown.
 names(Host, Timeout) ->
     Peer = peer_of(Host, epmesh_directory:peers(Timeout)),
-    case {Peer, epmesh_situation:peer()} of
-        {#{self := true}, local} -> registered_here(Timeout);
+    case {Peer, epmesh_situation:fact(shares_host)} of
+        {#{self := true}, true} -> registered_here(Timeout);
         _ -> in_mesh(Host, Peer)
     end.
 
@@ -40,7 +40,7 @@ is_mapping_here(#{source := mapping, node := Node, address := Address}) ->
 is_mapping_here(_Registration) ->
     false.
 
-%% A loopback address in a mapping is usually a tunnel to another host.
+%% A loopback address in a mapping is usually a port that is forwarded to another host.
 leads_here(Address) ->
     is_tuple(Address) andalso not epmesh_this_host:is_loopback(Address) andalso
         epmesh_this_host:is_own_address(Address).

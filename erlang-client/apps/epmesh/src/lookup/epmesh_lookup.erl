@@ -1,12 +1,12 @@
 %% Tells distribution which address and port to dial for a node, as erl_epmd otherwise does.
-%% epmesh_way chooses the way to the node. This module fetches the facts for that choice, and turns
-%% the way into an address.
+%% epmesh_location decides where the node is. This module fetches the facts for that decision, and
+%% turns the location into an address. If the peer has a relay, a callback may replace that address.
 -module(epmesh_lookup).
 
 -export([address_please/3, plain_address/3, port_please/3, names/1]).
--export([reach/2, resolve/2, loopback_host/1]).
+-export([address/3, reach/2, resolve/2, loopback_host/1]).
 
--export_type([found/0]).
+-export_type([found/0, destination/0]).
 
 -import(epmesh_resolver, [await/1, await/3, within/2]).
 -import(epmesh_times, [ms/1]).
@@ -18,9 +18,27 @@
     | {ok, inet:ip_address()}
     | {error, term()}.
 
--record(lookup, {
-    node :: binary(), host :: host(), family :: inet | inet6, purpose :: connection | diagnosis
-}).
+-type lookup() :: #{
+    node := binary(), host := host(), family := inet | inet6, purpose := connection | diagnosis
+}.
+%% The callback returns `dial` for an address that may be the node's own, and otherwise `relayed`.
+%% If it fails, so does the connection, which would otherwise evade the relay's cuts and its TLS.
+-type callback() :: fun((destination()) -> {dial | relayed, found()}).
+%% listed is undefined if only the peer can find the node. Its functions may resolve a name.
+%% - direct: the entry's address.
+%% - on_loopback: where the node would be if it shared this node's loopback, or an error.
+%% - reach: an endpoint in the address family of distribution.
+-type destination() :: #{
+    node := binary(),
+    family := inet | inet6,
+    purpose := connection | diagnosis,
+    listed := undefined | #{
+        relay := offered | required,
+        direct := fun(() -> found()),
+        on_loopback := fun(() -> found()),
+        reach := fun((epmesh_names:endpoint()) -> found())
+    }
+}.
 
 %% Where a node is: address, port and version if the mesh knows it, otherwise only the address of
 %% its host's name.
@@ -39,15 +57,15 @@ look_up(Name, Host, Family, Purpose) ->
         {{ok, Node}, true} ->
             for_net_kernel(Node, Family);
         {{ok, Node}, false} ->
-            Lookup = #lookup{node = Node, host = Host, family = Family, purpose = Purpose},
-            {Way, Listed} = epmesh_way:choose(facts(Lookup)),
-            open(Way, Listed, Lookup)
+            Lookup = #{node => Node, host => Host, family => Family, purpose => Purpose},
+            Location = epmesh_location:locate(epmesh_situation:facts(), facts(Lookup)),
+            address(Location, Lookup, fun epmesh_route:address/1)
     end.
 
 %% In OTP 24 and 25, net_kernel first checks that the node may have an address. It must never wait,
 %% so it gets a cached or a dummy one. The process that connects then asks again.
 for_net_kernel(Node, Family) ->
-    case epmesh_situation:peer() =:= forwarded orelse is_tunnel(Node) of
+    case not epmesh_situation:fact(dials_directly) orelse is_fixed_port(Node) of
         true -> {ok, any(Family)};
         false -> from_cache(epmesh_names:find(Node), epmesh_situation:relay(), Family)
     end.
@@ -69,57 +87,46 @@ listed_or_any(Endpoint, Family) ->
         Found -> Found
     end.
 
-%% The facts, which epmesh_way describes.
+%% The facts, which epmesh_location describes.
 
-facts(Lookup) ->
-    fun(Fact) -> fact(Fact, Lookup) end.
+facts(#{node := Node, family := Family}) ->
+    #{
+        is_fixed_port => fun() -> is_fixed_port(Node) end,
+        in_container => fun() -> in_container(Node) end,
+        is_relayed => fun(Port) -> is_relayed(Node, Port) end,
+        listing => fun() -> listing(Node, Family) end,
+        on_loopback => fun(Listed) -> on_loopback(Node, Listed, Family) end,
+        route => fun() -> epmesh_session:request({route, Node, Family}, ms(ask)) end,
+        reach => fun(Endpoint) -> reach(Endpoint, Family) end
+    }.
 
--spec fact(epmesh_way:fact(), #lookup{}) -> term().
-fact(peer, _Lookup) ->
-    epmesh_situation:peer();
-fact(is_tunnel, #lookup{node = Node}) ->
-    is_tunnel(Node);
-fact(in_container, #lookup{node = Node}) ->
+in_container(Node) ->
     case epmesh_container:find(Node) of
         undefined -> reserved(epmesh_container:is_reserved(Node));
         Endpoint -> Endpoint
-    end;
-fact({is_relayed, Port}, #lookup{node = Node}) ->
+    end.
+
+is_relayed(Node, Port) ->
     epmesh_situation:relay() =:= required andalso not epmesh_situation:is_tool() andalso
-        is_listed_here(Node, Port);
-fact(listing, #lookup{node = Node, family = Family}) ->
+        is_listed_here(Node, Port).
+
+listing(Node, Family) ->
     case entry(Node, infinity) of
         {ok, {_, _, _} = Listed} ->
             listing(epmesh_doubt:settle(Listed, Family), Listed, epmesh_situation:relay());
         _UnknownOrError ->
             unlisted
-    end;
-fact({on_loopback, Listed}, #lookup{node = Node, family = Family}) ->
-    on_loopback(Node, Listed, Family);
-fact(is_carried, #lookup{node = Node}) ->
-    case epmesh_directory:lookup(Node) of
-        {ok, Entry} -> epmesh_caller:carries(Entry);
-        {error, _} -> true
-    end;
-fact({direct, {_, Endpoint, Record}}, #lookup{family = Family}) ->
-    case reach(Endpoint, Family) of
-        {error, eafnosupport} -> in_network(epmesh_entry_codec:node_info(Record), Family);
-        Found -> Found
-    end;
-fact(Route, #lookup{node = Node, family = Family}) when Route =:= route; Route =:= loopback_route ->
-    epmesh_route:ask(Node, Family);
-fact({reach, Endpoint}, #lookup{family = Family}) ->
-    reach(Endpoint, Family).
+    end.
 
 %% A relay knows only the route to the listed entry, so for another one its host's epmd is asked.
-listing(listed, Listed, Relay) -> {Listed, Relay};
-listing({other, Other, _Address}, _Listed, none) -> {Other, none};
+listing(listed, Listed, Relay) -> {listed, Listed, Relay};
+listing({other, Other, _Address}, _Listed, none) -> {listed, Other, none};
 listing({other, _Other, Address}, _Listed, _Relay) -> {outside, {ok, Address}};
 listing({unlisted, Found}, _Listed, _Relay) -> {outside, Found}.
 
 %% A remote shell with a fixed port and a loopback target, such as app@127.0.0.1, wants whatever
-%% listens at that port, often a tunnel. It must not reach a local node of the same name instead.
-is_tunnel(Node) -> epmesh_self:dials_fixed_port() andalso loopback_host(Node) =/= error.
+%% listens at that port, often through ssh. It must not reach a local node of that name instead.
+is_fixed_port(Node) -> epmesh_self:dials_fixed_port() andalso loopback_host(Node) =/= error.
 
 reserved(true) -> reserved;
 reserved(false) -> undefined.
@@ -155,36 +162,50 @@ at_loopback_host(error, _Listed, _Family) ->
 
 %% The address to dial.
 
--spec open(epmesh_way:way(), epmesh_codec:node_record() | undefined, #lookup{}) -> found().
-open(by_host_name, _Listed, #lookup{host = Host, family = Family}) ->
+-spec address(epmesh_location:location(), lookup(), callback()) -> found().
+address(fixed_port, #{host := Host, family := Family}, _Callback) ->
     resolve(Host, Family);
-open(unlisted, _Listed, #lookup{node = Node, host = Host, family = Family}) ->
-    resolve_unlisted(Node, Host, Family);
-open({outage, Outage, Direct}, Listed, Lookup) ->
-    open(epmesh_way:by_route(route_after(Outage, Lookup), Direct, facts(Lookup)), Listed, Lookup);
-%% A route from the peer leads to the relay if its port is not the registered one.
-open({dial, {ok, _, Port, _} = Found}, {_, {_, Port, _}, Record}, #lookup{family = Family}) ->
-    direct(choose_network(Found, Record, Family), Record, Family);
-open({dial, Found}, _Listed, _Lookup) ->
+address(not_running, _Lookup, _Callback) ->
+    {error, not_running};
+address({in_container, Endpoint}, #{family := Family}, _Callback) ->
+    reach(Endpoint, Family);
+address({outside, Found}, _Lookup, _Callback) ->
     Found;
-%% A node without a name cannot identify itself to the peer, which needs that to apply cuts. So it
-%% uses the relay's listener, where the relay reads its host from the handshake.
-open({stream, Relay}, Listed, #lookup{purpose = Purpose} = Lookup) ->
-    MayHaveStream = Purpose =:= connection andalso node() =/= nonode@nohost,
-    case MayHaveStream andalso epmesh_streams_api:have_room() of
-        true -> open(proxy, Listed, Lookup);
-        false -> Relay
+address(unlisted, #{node := Node, host := Host, family := Family}, _Callback) ->
+    resolve_unlisted(Node, Host, Family);
+address({on_loopback, Listed, Found}, #{family := Family}, _Callback) ->
+    check(Found, Listed, Family);
+address({listed, Listed, none}, #{family := Family}, _Callback) ->
+    check(listed_address(Listed, Family), Listed, Family);
+address({listed, Listed, Relay}, #{node := Node, family := Family} = Lookup, Callback) ->
+    Addresses = #{
+        relay => Relay,
+        direct => fun() -> listed_address(Listed, Family) end,
+        on_loopback => fun() -> on_loopback(Node, Listed, Family) end,
+        reach => fun(Endpoint) -> reach(Endpoint, Family) end
+    },
+    case Callback(destination(Lookup, Addresses)) of
+        {dial, Found} -> check(Found, Listed, Family);
+        {relayed, Found} -> Found
     end;
-open(relay, Listed, #lookup{node = Node, family = Family} = Lookup) ->
-    case relay_listener(Node, Family, epmesh_streams_api:is_on()) of
-        {ok, _, _, _} = Listener -> Listener;
-        _StreamOrNoListener -> open(proxy, Listed, Lookup)
-    end;
-open(proxy, _Listed, #lookup{node = Node, family = Family}) ->
-    case epmesh_caller:listen(Node, Family) of
-        {ok, Address, Port} -> {ok, Address, Port, version(Node)};
-        Error -> Error
+address(behind_peer, Lookup, Callback) ->
+    {relayed, Found} = Callback(destination(Lookup, undefined)),
+    Found.
+
+destination(#{node := Node, family := Family, purpose := Purpose}, Listed) ->
+    #{node => Node, family => Family, purpose => Purpose, listed => Listed}.
+
+listed_address({_, Endpoint, Record}, Family) ->
+    case reach(Endpoint, Family) of
+        {error, eafnosupport} -> in_network(epmesh_entry_codec:node_info(Record), Family);
+        Found -> Found
     end.
+
+%% Corrects an address with the node's registered port. Any other port is a forwarded one.
+check({ok, _, Port, _} = Found, {_, {_, Port, _}, Record}, Family) ->
+    direct(choose_network(Found, Record, Family), Record, Family);
+check(Found, _Listed, _Family) ->
+    Found.
 
 %% This node chooses among the entry's addresses, because it may resolve names differently from its
 %% peer.
@@ -208,30 +229,11 @@ in_network(#{port := Port, version := Version} = Entry, Family) ->
     end.
 
 direct({ok, Address, Port, Version}, Record, Family) ->
-    ok = epmesh_relay_permission:check(Record, Address),
+    ok = epmesh_container_warning:check(Record, Address),
     Current = epmesh_direct:port(Record, Address, Port),
     {ok, epmesh_direct:address(Record, Address, Current, Family), Current, Version};
 direct(Error, _Record, _Family) ->
     Error.
-
-route_after({outage, _Whose, Route}, #lookup{purpose = diagnosis}) ->
-    Route;
-route_after(Outage, #lookup{node = Node, family = Family}) ->
-    epmesh_route:await(Node, Family, Outage, fun(Route, _HasTime) -> Route end).
-
-relay_listener(_Node, _Family, _HasStreams = true) ->
-    error;
-relay_listener(Node, Family, false) ->
-    case epmesh_relay_listener:find(Node) of
-        {ok, Address, Port} -> reach({Address, Port, version(Node)}, Family);
-        error -> error
-    end.
-
-version(Node) ->
-    case epmesh_names:endpoint(Node) of
-        {_, _, Version} -> Version;
-        undefined -> 6
-    end.
 
 %% A silent name server takes longer than distribution waits. So while the answer is late, the
 %% mappings of the host are tried.
@@ -326,10 +328,10 @@ port_please(Name, Host, Timeout) when is_tuple(Host) ->
 port_please(Name, Host, Timeout) ->
     case epmesh_text:full_name(Name, Host) of
         {ok, Node} ->
-            Facts = facts(#lookup{node = Node, host = Host, family = inet, purpose = connection}),
-            case epmesh_way:on_this_host(epmesh_situation:direct_peer(), Facts) of
-                tunnel -> plain_port(Name, Host, Timeout);
-                {neighbour, {_, Port, Version}} -> {port, Port, Version};
+            Facts = facts(#{node => Node, family => inet}),
+            case epmesh_location:on_this_host(epmesh_situation:facts(), Facts) of
+                fixed_port -> plain_port(Name, Host, Timeout);
+                {in_container, {_, Port, Version}} -> {port, Port, Version};
                 not_running -> noport;
                 elsewhere -> port_in_mesh(Node, Name, Host, Timeout)
             end;
@@ -341,7 +343,7 @@ port_in_mesh(Node, Name, Host, Timeout) ->
     case entry(Node, Timeout) of
         {ok, {_, _, _} = Listed} ->
             case listing(epmesh_doubt:settle(Listed, inet), Listed, none) of
-                {{_, {Address, Port, Version}, Record}, none} ->
+                {listed, {_, {Address, Port, Version}, Record}, none} ->
                     {port, epmesh_direct:port(Record, Address, Port), Version};
                 {outside, Found} ->
                     plain_port(Name, element(2, Found), Timeout)
@@ -367,8 +369,8 @@ plain(Host) -> Host.
 %% The names of a host in the mesh, or of any other host with an epmd.
 -spec names(host()) -> {ok, [{string(), inet:port_number()}]} | {error, address | term()}.
 names(Host) ->
-    IsRemote = epmesh_situation:peer() =:= remote,
-    case IsRemote andalso epmesh_this_host:is_own_host(host_text(Host)) of
+    HasOwnEpmd = epmesh_situation:fact(has_own_epmd),
+    case HasOwnEpmd andalso epmesh_this_host:is_own_host(host_text(Host)) of
         true -> epmesh_container:names();
         false -> names_in_mesh(Host)
     end.

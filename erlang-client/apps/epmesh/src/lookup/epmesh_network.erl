@@ -23,7 +23,7 @@ address(Entry, Family) ->
     by_name(Entry, Family).
 
 by_name(#{node := Node, peer := Peer, address := Listed, other_addresses := All}, Family) ->
-    IsLocal = epmesh_situation:peer() =:= local,
+    IsLocal = epmesh_situation:fact(shares_host),
     IsHere = IsLocal andalso Peer =:= epmesh_shared_state:peer_id(),
     Others = [It || not IsHere, It <- All, Family =:= inet6 orelse family(It) =:= inet],
     %% An address that this host has too, such as that of docker0, does not lead to the other host.

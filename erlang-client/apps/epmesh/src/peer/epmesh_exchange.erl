@@ -4,7 +4,7 @@
 -module(epmesh_exchange).
 
 -export([ask/2, ask_with_lag/3, ask_as_node/2, ask_over/3, ask_at/4]).
--export([hold/3, connect/2, stream/4]).
+-export([hold/3, connect/2, check/1, stream/5]).
 
 -export_type([check/0, prepare/0]).
 
@@ -122,23 +122,23 @@ connect(Node, Timeout) ->
         Error -> Error
     end.
 
+%% Whether the peer reaches a node's port.
+-spec check(Node :: binary()) -> ok | {error, epmesh_session:failure()}.
+check(Node) ->
+    case connect(Node, ms(join)) of
+        {ok, Socket, _Early} -> gen_tcp:close(Socket);
+        {error, _} = Error -> Error
+    end.
+
 %% Like connect/2, for a resumable connection (a stream).
--spec stream(Own :: binary(), Node :: binary(), epmesh_codec:mode(), Timeout :: pos_integer()) ->
+-spec stream(binary(), binary(), epmesh_codec:mode(), binary() | undefined, pos_integer()) ->
     {epmesh_codec:outcome(), gen_tcp:socket(), Early :: binary()}
     | {error, epmesh_session:failure()}.
-stream(Own, Node, Mode, Timeout) ->
-    case exchange(Own, {connect, Node, Mode, ticket()}, Timeout) of
+stream(Own, Node, Mode, Ticket, Timeout) ->
+    case exchange(Own, {connect, Node, Mode, Ticket}, Timeout) of
         {ok, Socket, {cable, Outcome}, Early} -> {Outcome, Socket, Early};
         {ok, Socket, _Done, Early} -> {plain, Socket, Early};
         Error -> Error
-    end.
-
-%% The ticket proves to the peer that this node runs on the same host, so the peer connects it even
-%% without the setting remote-access.
-ticket() ->
-    case epmesh_situation:relay() of
-        required -> undefined;
-        _ -> epmesh_streams_api:ticket()
     end.
 
 any_peer(_Welcome) -> ok.
@@ -169,7 +169,7 @@ first_welcome(Own, Timeout) ->
 
 %% If there is a session, it has already looked for this host's peer.
 own_or_all(Peers) ->
-    case whereis(epmesh_sup) =:= undefined andalso epmesh_situation:peer() =:= remote of
+    case whereis(epmesh_sup) =:= undefined andalso epmesh_situation:fact(has_own_epmd) of
         true ->
             Listed = epmesh_own_peer:running_on_this_host(epmesh_connector:unresolved()),
             hd([Some || [_ | _] = Some <- [Listed, epmesh_own_peer:at_epmd_port(), Peers]]);

@@ -112,7 +112,7 @@ timeout(_Timer, _Outdated, Requests) ->
 received({answer, Number, {watched, Kind, More, Version, Nodes, Gone}}, Peer, Requests) ->
     Watched = {watched, Kind, More, Version, from_here(Nodes, Peer), Gone},
     Watch = epmesh_watch:watched(Number, Watched, Requests#requests.watch),
-    ok = epmesh_streams_api:listed([Node || {Node, _, _} <- Nodes]),
+    ok = epmesh_observer:listed([Node || {Node, _, _} <- Nodes]),
     update(Requests#requests{watch = Watch});
 received({answer, Number, {found, {Node, _, _} = Found}}, Peer, Requests) ->
     [Entry] = from_here([Found], Peer),
@@ -138,9 +138,9 @@ received(_Unknown, _Peer, Requests) ->
 %% Uses host-local addresses for the nodes of the peer's own host, which may listen only there.
 %% Other hosts and containers cannot reach those addresses.
 from_here(Nodes, Peer) ->
-    case epmesh_situation:peer() of
-        remote -> Nodes;
-        _ -> [epmesh_entry_codec:local_endpoint(Node, Peer) || Node <- Nodes]
+    case epmesh_situation:fact(shares_loopback) of
+        false -> Nodes;
+        true -> [epmesh_entry_codec:local_endpoint(Node, Peer) || Node <- Nodes]
     end.
 
 answer(Number, Answer, #requests{pending = Pending} = Requests) ->

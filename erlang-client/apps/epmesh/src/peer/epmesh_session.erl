@@ -377,8 +377,8 @@ welcome(Welcome, Socket, Data) ->
     Features = maps:with([peer, ask_for_routes, through_peer], Welcome),
     ok = epmesh_shared_state:set_peer(Features#{
         session => make_ref(),
-        address => remote_address(inet:peername(Socket)),
-        stream_address => epmesh_streams_api:address(Welcome, Socket),
+        address => address(inet:peername(Socket)),
+        own_address => address(inet:sockname(Socket)),
         has_other_peers => epmesh_peer_choice:has_others()
     }),
     {Opening, Opened} = epmesh_requests:opened(map_get(large_mesh, Welcome), Data#data.requests),
@@ -396,8 +396,8 @@ welcome(Welcome, Socket, Data) ->
             fail(Reason, {up, Socket}, Up)
     end.
 
-remote_address({ok, {Address, _Port}}) -> Address;
-remote_address({error, _Closed}) -> undefined.
+address({ok, {Address, _Port}}) -> Address;
+address({error, _Closed}) -> undefined.
 
 ping(State, Data) ->
     case send(epmesh_requests:tell([ping], Data#data.requests), State, Data) of
@@ -470,7 +470,7 @@ close({_, Socket}) -> gen_tcp:close(Socket).
 %% streams (resumable connections) need back quickly; and another peer may return.
 cause_of_silent_close(#data{outage = Outage}) ->
     HasHung = lists:member(Outage, [hangs, {lost, hangs}]),
-    IsAwaited = epmesh_situation:peer() =:= forwarded orelse epmesh_streams_api:exist(),
+    IsAwaited = not epmesh_situation:fact(dials_directly) orelse epmesh_observer:has_connections(),
     case HasHung orelse IsAwaited orelse epmesh_peer_choice:has_others() of
         true -> closed;
         false -> plain_epmd
@@ -563,7 +563,7 @@ wait_at_most(Ms, Event, State, #data{deadline = Deadline} = Data) ->
     end.
 
 retry_in(RetryMs) ->
-    case epmesh_streams_api:are_waiting() of
+    case epmesh_observer:is_waiting() of
         true -> min(RetryMs, ms(urgent_retry));
         false -> RetryMs
     end.
@@ -571,7 +571,7 @@ retry_in(RetryMs) ->
 announce(State, #data{outage = Outage}) ->
     ok = epmesh_shared_state:set_outage(Outage),
     gen_server:cast(epmesh_registration, {link, link_of(State)}),
-    epmesh_streams_api:linked(link_of(State) =:= up).
+    epmesh_observer:linked(link_of(State) =:= up).
 
 link_of({up, _}) -> up;
 link_of({down, Reason}) -> {down, Reason};

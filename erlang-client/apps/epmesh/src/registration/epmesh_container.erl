@@ -71,7 +71,7 @@ runs_with_another_host(Node) ->
 %% the same name.
 -spec is_private_name(binary()) -> boolean().
 is_private_name(Node) ->
-    epmesh_situation:peer() =:= remote andalso
+    not epmesh_situation:fact(shares_loopback) andalso
         epmesh_text:means_loopback(lists:last(binary:split(Node, <<"@">>))).
 
 %% Lists the container's nodes. If no epmd listens, there are none, because the first node would

@@ -80,7 +80,7 @@ begin_registration(State) ->
 %% is replaced only if it has stayed away.
 may_replace_epmd(#state{had_erlangs_epmd = HadErlangs, closed_at = ClosedAt} = State) ->
     MayReturn = HadErlangs andalso is_recent(ClosedAt),
-    IsContainer = epmesh_situation:peer() =:= remote andalso epmesh_shared_state:may_register(),
+    IsContainer = epmesh_situation:fact(has_own_epmd) andalso epmesh_shared_state:may_register(),
     HasNoEpmd = lists:member({start_epmd, ["false"]}, init:get_arguments()),
     not is_recent(State#state.released_at) andalso
         ((IsContainer andalso not MayReturn) orelse HasNoEpmd).

@@ -331,7 +331,7 @@ advertises_only_ipv6(error) ->
 report_unreachable(Node) ->
     Interface = application:get_env(kernel, inet_dist_use_interface, any),
     IsLoopback = Interface =:= loopback orelse epmesh_this_host:is_loopback(Interface),
-    case IsLoopback andalso epmesh_situation:peer() =:= remote of
+    case IsLoopback andalso not epmesh_situation:fact(shares_loopback) of
         true ->
             logger:warning(
                 "epmesh: ~ts listens only on its container's loopback, so other nodes cannot "

@@ -196,7 +196,7 @@ try_now(#state{link = {down, {unreachable, _} = Reason}} = State) ->
     answer({ok, -1}, State#state{refusal = Reason});
 try_now(#state{link = {down, _}, family = Family} = State) ->
     %% A node with open streams waits for a session: a plain registration has no port for streams.
-    case epmesh_streams_api:exist() of
+    case epmesh_observer:has_connections() of
         true ->
             State;
         false ->
@@ -213,7 +213,7 @@ replace(State) ->
     State.
 
 ask(Own) ->
-    Streams = epmesh_streams_api:listen(epmesh_shared_state:stream_address()),
+    Streams = epmesh_observer:port(),
     Register = {register, Own#{creation := creation(Own), streams => Streams}},
     epmesh_session:request_async(Register, ms(register)).
 
@@ -277,7 +277,7 @@ epmd_reply(Refusal, Socket, _, Timer, State) ->
 may_be_a_peer(#state{link = {down, plain_epmd}, refusal = Before}) -> Before =:= epmd_close;
 may_be_a_peer(_State) -> true.
 
-%% If the starting node still waits for the answer, it adopts the creation that epmd assigned.
+%% If the starting node still waits for the answer, it takes the creation that epmd assigned.
 starting_with(_Creation, #state{own = Own, from = undefined}) -> Own;
 starting_with(Creation, #state{own = Own}) -> Own#{creation := Creation}.
 

@@ -17,7 +17,7 @@ number() -> 0.
 %% The caller's side. Returns when the cable is no longer needed, or has failed.
 -spec open(epmesh_liveness:ends(), epmesh_stream_auth:key(), Carrier :: pid()) -> ok.
 open(#{own := Own, other := Other}, Key, Carrier) ->
-    case epmesh_exchange:stream(Own, Other, resume, ms(opening)) of
+    case epmesh_streams_api:dial(Own, Other, resume, ms(opening)) of
         {stream, Socket, Early} ->
             prove(epmesh_stream_auth:challenge(Socket, Early, Key), Socket, Key, Carrier);
         _ ->

@@ -7,8 +7,8 @@
 %% If the other node has a carrier too, the two form a *stream*: they count bytes, and keep each
 %% byte until it is acknowledged (epmesh_stream). When the relay restarts, near stays open, far is
 %% replaced, and the missing bytes are sent again. epmesh_cable_choice makes those decisions, and
-%% this module executes them. Without a second carrier, bytes are only copied. The *window* bounds
-%% the buffered bytes; a busy stream borrows a larger window from the node's epmesh_budget.
+%% this module executes them. Without a second carrier, bytes are only copied. epmesh_window
+%% bounds the buffered bytes.
 %%
 %% A carrier has a timer, its *tick*, only while there is something to do, so an idle one costs no
 %% processor time. epmesh_heartbeat decides what a stream sends at a tick.
@@ -75,12 +75,7 @@
     redials = [] :: [pid()],
     %% The caller's process of epmesh_ack_cable, while it runs.
     ack_cable :: pid() | undefined,
-    window = epmesh_budget:min_window() :: pos_integer(),
-    %% The demand for memory since the last tick. asked: a larger window was requested, but not
-    %% granted yet. grown: a larger window was granted.
-    demand = none :: none | asked | grown,
-    %% Whether this carrier may still have memory on loan from epmesh_budget.
-    has_loan = false :: boolean()
+    window = epmesh_window:new() :: epmesh_window:window()
 }).
 
 %% Spawns a process that may become a carrier, or works for one. The process has maximum priority,
@@ -228,12 +223,16 @@ handle_info({tcp_closed, Port}, #state{far = {Port, _}} = State) ->
     next(finish(State));
 handle_info(tick, State) ->
     Ticked = tick(shrink(State#state{is_ticking = false})),
-    case is_idle(Ticked) of
+    case epmesh_window:is_idle(Ticked#state.window) andalso is_idle(Ticked) of
         true -> {noreply, Ticked};
         false -> next(Ticked)
     end;
-handle_info({window, Window}, State) ->
-    next(resize(Window, State));
+handle_info({window, Bytes}, State) ->
+    case epmesh_window:resize(Bytes, buffers(State), State#state.window) of
+        %% Ask for an ack, because the unacknowledged bytes may fill the smaller window.
+        {shrunk, Window} -> next(ping(State#state{window = Window}));
+        {_, Window} -> next(State#state{window = Window})
+    end;
 handle_info({poll, Ms}, State) ->
     %% The near socket's queue may have shrunk. Send an ack now, because a sender with a small
     %% window may be waiting for it.
@@ -279,7 +278,7 @@ from_near(Bytes, #state{mode = streaming, stream = Stream} = State) ->
             true -> epmesh_stream:heartbeat(epmesh_socket:queued(State#state.near), Stream);
             false -> {[], Stream}
         end,
-    {Data, Sent} = epmesh_stream:send(Bytes, State#state.window, Acknowledged),
+    {Data, Sent} = epmesh_stream:send(Bytes, limit(State), Acknowledged),
     Heartbeat = epmesh_heartbeat:sent(Bytes, State#state.heartbeat),
     ping_if_due(data, output({Ack ++ Data, Sent}, State#state{heartbeat = Heartbeat}));
 from_near(Bytes, #state{far = Far, copied = Copied} = State) ->
@@ -350,7 +349,7 @@ flow(State) ->
 %% Flow control: lets each socket read as much as the window allows. Reading from a stream's cable
 %% depends only on distribution taking the data, so acks still arrive when the send window is full.
 flow(PollMs, #state{mode = streaming, near = Near, far = Far, stream = Stream} = State) ->
-    Window = State#state.window,
+    Window = limit(State),
     Held = epmesh_socket:queued(Near),
     Reading = State#state{
         near = epmesh_socket:grant(Near, Window, epmesh_stream:unacknowledged(Stream)),
@@ -363,8 +362,8 @@ flow(PollMs, State) ->
     IsPaused = epmesh_socket:is_paused(Near) orelse epmesh_socket:is_paused(Far),
     poll(IsPaused, PollMs, State#state{near = Near, far = Far}).
 
-grant(From, To, #state{window = Window}) ->
-    epmesh_socket:grant(From, Window, epmesh_socket:queued(To)).
+grant(From, To, State) ->
+    epmesh_socket:grant(From, limit(State), epmesh_socket:queued(To)).
 
 %% Starts a poll timer, because a socket sends no event when its output queue shrinks.
 poll(true, Ms, #state{is_polling = false} = State) ->
@@ -373,47 +372,18 @@ poll(true, Ms, #state{is_polling = false} = State) ->
 poll(_IsNeeded, _Ms, State) ->
     State.
 
-%% Growing and shrinking the window.
+limit(#state{window = Window}) -> epmesh_window:bytes(Window).
 
-grow(Read, #state{demand = Demand, window = Window, stream = Stream} = State) ->
-    IsTight =
-        byte_size(Read) >= epmesh_socket:read_bytes(Window) orelse
-            2 * epmesh_stream:unacknowledged(Stream) > Window,
-    case IsTight andalso Demand =/= asked of
-        true -> borrow(more, State#state{demand = asked});
-        false -> State
-    end.
+buffers(#state{near = Near, far = Far, stream = Stream}) -> {Near, Far, Stream}.
 
-%% Shrinks an idle window, and forces a garbage collection at each tick. A process that allocates
-%% little is rarely collected, and would keep the binaries of a burst.
-shrink(#state{demand = Demand, has_loan = HasLoan} = State) ->
-    case HasLoan andalso is_waiting(State) of
-        true -> ok;
-        false -> garbage_collect()
-    end,
-    case Demand of
-        none when HasLoan -> borrow(less, State);
-        none -> State;
-        _ -> State#state{demand = none}
-    end.
+grow(Read, #state{window = Window} = State) ->
+    State#state{window = epmesh_window:grow(Read, buffers(State), Window)}.
 
-borrow(Change, #state{near = Near, far = Far, stream = Stream, window = Window} = State) ->
-    Sending = max(epmesh_stream:unacknowledged(Stream), epmesh_socket:queued(Far)),
-    Held = max(Sending, epmesh_socket:queued(Near)),
-    Wanted = epmesh_budget:wanted_window(Change, Window, Held),
-    ok = epmesh_streams_api:borrow(Wanted, Held),
-    State#state{has_loan = max(Wanted, Held) > epmesh_budget:min_window()}.
-
-resize(Window, #state{window = Window} = State) ->
-    State;
-resize(Window, #state{near = Near, far = Far, window = Before} = State) ->
-    ok = epmesh_socket:resize(Near, Window),
-    ok = epmesh_socket:resize(Far, Window),
-    case Window > Before of
-        true -> State#state{window = Window, demand = grown};
-        %% Ask for an ack, because the unacknowledged bytes may fill the smaller window.
-        false -> ping(State#state{window = Window})
-    end.
+%% Forces a garbage collection at each tick. A process that allocates little is rarely collected,
+%% and would keep the binaries of a burst.
+shrink(#state{window = Window} = State) ->
+    _ = (epmesh_window:has_loan(Window) andalso is_waiting(State)) orelse garbage_collect(),
+    State#state{window = epmesh_window:tick(buffers(State), Window)}.
 
 %% Closing the connection.
 
@@ -448,8 +418,6 @@ keep_ticking(State) ->
     _ = erlang:send_after(epmesh_times:next(tick), self(), tick, [{abs, true}]),
     State#state{is_ticking = true}.
 
-is_idle(#state{demand = Demand, has_loan = HasLoan}) when Demand =/= none; HasLoan ->
-    false;
 is_idle(#state{mode = streaming, registry = Registry, stream = Stream} = State) ->
     is_pid(Registry) andalso not is_waiting(State) andalso
         epmesh_heartbeat:is_idle(Stream, State#state.heartbeat);
@@ -563,7 +531,7 @@ step(Event, #state{choice = Before} = State) ->
     lists:foldl(fun execute/2, State#state{choice = Choice}, Effects).
 
 execute({use, Port, Number, Nonces}, #state{key = Key, stream = Stream} = State) ->
-    Far = epmesh_socket:new(Port, State#state.window),
+    Far = epmesh_socket:new(Port, limit(State)),
     ok = epmesh_socket:write(Far, [
         epmesh_stream_auth:prove(Key, Nonces, Number) || Nonces =/= none
     ]),

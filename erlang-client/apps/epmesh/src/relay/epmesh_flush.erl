@@ -183,7 +183,7 @@ has_left(_Unknown) ->
 %% During a shutdown of the host, the relay will not come back. systemd and sysvinit create
 %% /run/nologin when a shutdown begins. A container cannot see that file, and relies on its peer.
 is_host_shutting_down() ->
-    case epmesh_situation:peer() of
-        remote -> epmesh_shared_state:stop_reason() =:= shutdown;
-        _ -> element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
+    case epmesh_situation:fact(shares_loopback) of
+        false -> epmesh_shared_state:stop_reason() =:= shutdown;
+        true -> element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
     end.

@@ -88,7 +88,7 @@ timeout_ms() ->
     end.
 
 is_reset(#{own := Own, other := Other}) ->
-    case epmesh_exchange:stream(Own, Other, ask, ms(ask)) of
+    case epmesh_streams_api:dial(Own, Other, ask, ms(ask)) of
         {Outcome, Socket, _} -> gen_tcp:close(Socket) =:= ok andalso Outcome =:= ended;
         {error, _} -> false
     end.

@@ -27,7 +27,7 @@ run(Ends, Key, Carrier, RoundTripMs) ->
 -spec dial(epmesh_liveness:ends(), epmesh_stream_auth:key(), pid(), non_neg_integer()) -> result().
 dial(#{own := Own, other := Other}, Key, Carrier, RoundTripMs) ->
     Timeout = ms(join) + epmesh_round_trip:dial_ms(RoundTripMs),
-    case epmesh_exchange:stream(Own, Other, resume, Timeout) of
+    case epmesh_streams_api:dial(Own, Other, resume, Timeout) of
         {stream, Socket, Early} ->
             ok = epmesh_streams_api:connected(Carrier, RoundTripMs),
             challenged(epmesh_stream_auth:challenge(Socket, Early, Key), Socket, Other, Carrier);
@@ -58,7 +58,7 @@ challenged({error, _}, _Socket, _Other, _Carrier) ->
 %% request from arriving.
 -spec ask_other_end(epmesh_liveness:ends(), epmesh_stream_auth:key()) -> notified | cut | failed.
 ask_other_end(#{own := Own, other := Other}, Key) ->
-    case epmesh_exchange:stream(Own, Other, resume, ms(join)) of
+    case epmesh_streams_api:dial(Own, Other, resume, ms(join)) of
         {Outcome, Socket, Early} ->
             Result = notify(Outcome, Socket, Early, Key),
             ok = gen_tcp:close(Socket),

@@ -1,11 +1,11 @@
-%% Chooses the route of a new connection by asking this host's peer (the epmesh daemon). If that
-%% peer or the target's peer is restarting, waits for it: a connection made in the meantime would
-%% not be resumable, and would break at the next restart. Runs in the caller's process.
+%% Decides the route of a connection if a relay is involved. This is the callback by which the relay
+%% replaces the address of a lookup, and the client's README has its decisions as a table.
+%%
+%% If this node's peer (the epmesh daemon) or the target's peer is restarting, the caller waits for
+%% it. A connection made meanwhile would not be resumable, and would break at the next restart.
 -module(epmesh_route).
 
--export([ask/2, await/4]).
-
--export_type([route/0, answer/0]).
+-export([address/1, choose/3, proxy/2, open_cable/2]).
 
 -import(epmesh_times, [ms/1, now_ms/0]).
 
@@ -18,6 +18,196 @@
 -type route() :: {stream, address() | undefined} | {last | plain, address()} | direct | none.
 %% During an outage, the answer says whose peer is down, and which route to use without waiting.
 -type answer() :: route() | {outage, own | target, route()}.
+
+-type found() :: epmesh_lookup:found().
+%% Each fact is read at most once and only if the decision needs it, because most cost a request.
+%% - on_loopback, direct, reach: see epmesh_lookup:destination().
+%% - is_carried: whether a container's connection to the node must go through the peer.
+%% - loopback_route, route: the peer's route, for on_loopback and for direct.
+-type facts() :: #{
+    on_loopback := fun(() -> found()),
+    direct := fun(() -> found()),
+    reach := fun((epmesh_names:endpoint()) -> found()),
+    is_carried := fun(() -> boolean()),
+    loopback_route := fun(() -> answer()),
+    route := fun(() -> answer())
+}.
+%% - stream: through a proxy, or else at the relay's own listener.
+%% - relay: like stream, but the peer has not opened a listener yet.
+%% - outage: the node's peer or this one's is restarting. Direct is the address that needs neither.
+-type way() :: relay | {dial | stream, found()} | {outage, answer(), Direct :: found()}.
+
+-spec address(epmesh_lookup:destination()) -> {dial | relayed, found()}.
+address(#{node := Node, family := Family, listed := undefined}) ->
+    {relayed, proxy(Node, Family)};
+address(#{node := Node, family := Family, listed := Listed} = Destination) ->
+    Ask = fun() -> ask(Node, Family) end,
+    Facts = (maps:with([on_loopback, direct, reach], Listed))#{
+        is_carried => fun() -> is_carried(Node) end, loopback_route => Ask, route => Ask
+    },
+    Way = choose(map_get(relay, Listed), epmesh_situation:fact(shares_host), Facts),
+    open(Way, Destination, Facts).
+
+is_carried(Node) ->
+    case epmesh_directory:lookup(Node) of
+        {ok, Entry} -> epmesh_situation:needs_peer(Entry);
+        {error, _} -> true
+    end.
+
+%% Chooses the way to a listed node, without effects. A node such as x@localhost that is listed at
+%% another address may share this node's loopback, so that route is asked for first.
+-spec choose(offered | required, MayWait :: boolean(), facts()) -> way().
+choose(Relay, MayWait, #{on_loopback := OnLoopback, is_carried := IsCarried} = Facts) ->
+    Way = by_answer(OnLoopback(), map_get(loopback_route, Facts), MayWait, Facts),
+    case leaves_loopback(Way) of
+        true -> by_entry(Relay =:= required andalso IsCarried(), MayWait, Facts);
+        false -> Way
+    end.
+
+by_entry(_IsCarried = true, _MayWait, _Facts) ->
+    relay;
+by_entry(false, MayWait, #{direct := Direct, route := Ask} = Facts) ->
+    by_answer(Direct(), Ask, MayWait, Facts).
+
+leaves_loopback({dial, {ok, Address, _, _}}) -> not epmesh_this_host:is_loopback(Address);
+leaves_loopback({dial, {error, _}}) -> true;
+leaves_loopback(_StreamOrOutage) -> false.
+
+by_answer({error, _} = Error, _Ask, _MayWait, _Facts) ->
+    {dial, Error};
+by_answer(Direct, Ask, MayWait, Facts) ->
+    case Ask() of
+        {outage, _Whose, _Route} = Outage when MayWait -> {outage, Outage, Direct};
+        {outage, _Whose, Route} -> by_route(Route, Direct, Facts);
+        Route -> by_route(Route, Direct, Facts)
+    end.
+
+by_route(direct, Direct, _Facts) ->
+    {dial, Direct};
+by_route(none, _Direct, _Facts) ->
+    {dial, {error, no_way}};
+by_route({plain, {Address, Port}}, {ok, _, _, Version}, #{reach := Reach}) ->
+    {dial, Reach({Address, Port, Version})};
+by_route({_StreamOrLast, {Address, Port}}, {ok, _, _, Version}, #{reach := Reach}) ->
+    {stream, Reach({Address, Port, Version})}.
+
+open({dial, _} = Dial, _Destination, _Facts) ->
+    Dial;
+open({outage, {outage, _, Route}, Direct}, #{purpose := diagnosis} = Destination, Facts) ->
+    open(by_route(Route, Direct, Facts), Destination, Facts);
+open({outage, Outage, Direct}, #{node := Node, family := Family} = Destination, Facts) ->
+    Route = await(Node, Family, Outage, fun(It, _HasTime) -> It end),
+    open(by_route(Route, Direct, Facts), Destination, Facts);
+%% A node without a name cannot identify itself to the peer, which needs that to apply cuts. So it
+%% uses the relay's listener, where the relay reads its host from the handshake.
+open({stream, Listener}, #{node := Node, family := Family, purpose := Purpose}, _Facts) ->
+    MayHaveStream = Purpose =:= connection andalso node() =/= nonode@nohost,
+    case MayHaveStream andalso epmesh_streams_api:have_room() of
+        true -> {relayed, proxy(Node, Family)};
+        false -> {relayed, Listener}
+    end;
+open(relay, #{node := Node, family := Family}, #{reach := Reach}) ->
+    case listener(Node, Reach, epmesh_streams_api:is_on()) of
+        {ok, _, _, _} = Listener -> {relayed, Listener};
+        _StreamOrNoListener -> {relayed, proxy(Node, Family)}
+    end.
+
+listener(_Node, _Reach, _HasStreams = true) ->
+    error;
+listener(Node, Reach, false) ->
+    case epmesh_relay_listener:find(Node) of
+        {ok, Address, Port} -> Reach({Address, Port, version(Node)});
+        error -> error
+    end.
+
+%% Opens a loopback port that leads to the node through the peer.
+-spec proxy(Node :: binary(), inet | inet6) -> found().
+proxy(Node, Family) ->
+    case epmesh_caller:listen(Node, Family, fun ?MODULE:open_cable/2) of
+        {ok, Address, Port} -> {ok, Address, Port, version(Node)};
+        Error -> Error
+    end.
+
+version(Node) ->
+    case epmesh_names:endpoint(Node) of
+        {_, _, Version} -> Version;
+        undefined -> 6
+    end.
+
+%% The route of a connection that has arrived at its proxy.
+
+%% A node that can only connect through its peer tries once. Other nodes wait for a restarting peer,
+%% and can fall back to another route.
+-spec open_cable(Node :: binary(), epmesh_caller:key()) -> epmesh_caller:cable().
+open_cable(Node, Key) ->
+    Own = epmesh_self:name(),
+    case epmesh_situation:needs_peer() of
+        true ->
+            connect(Own, Node, Key);
+        false ->
+            Take = fun(Route, HasTime) -> take(Route, HasTime, Own, Node, Key) end,
+            await(Node, inet, {stream, undefined}, Take)
+    end.
+
+take({stream, _}, _HasTime = true, Own, Node, Key) ->
+    Result = connect(Own, Node, Key),
+    case may_be_outage(Result, Node) of
+        true -> discard(Result);
+        false -> Result
+    end;
+take({Kind, _}, _HasTime, Own, Node, Key) when Kind =:= stream; Kind =:= last ->
+    connect(Own, Node, Key);
+take({plain, {Address, Port}}, _HasTime, _Own, _Node, _Key) ->
+    dial(Address, Port);
+take(Route, _HasTime, _Own, Node, _Key) ->
+    case {Route, epmesh_names:endpoint(Node)} of
+        {direct, {Address, Port, _}} -> dial(Address, Port);
+        _ -> {error, closed}
+    end.
+
+may_be_outage({error, {refused, _}}, _Node) ->
+    true;
+may_be_outage({error, Reason}, _Node) ->
+    Reason =:= no_peer orelse Reason =:= plain_epmd;
+may_be_outage({ok, _Plain, _}, Node) ->
+    %% A plain connection instead of a stream may mean that the relay bypassed the target's peer,
+    %% because it has found that peer dead since the lookup.
+    case ask(Node, inet) of
+        {outage, target, _} -> true;
+        _ -> false
+    end;
+may_be_outage(_Stream, _Node) ->
+    false.
+
+discard({ok, Plain, _Early}) ->
+    ok = gen_tcp:close(Plain),
+    again;
+discard({error, _}) ->
+    again.
+
+dial(Address, Port) ->
+    Options = [{inet_backend, inet}, binary, {active, false}],
+    case epmesh_resolver:connect(Address, Port, Options, join_ms()) of
+        {ok, Far} -> {ok, Far, <<>>};
+        {error, _} -> {error, closed}
+    end.
+
+connect(Own, Node, {ok, Key}) ->
+    case epmesh_streams_api:dial(Own, Node, open, join_ms()) of
+        {stream, Far, Early} -> {stream, Far, Early, Key};
+        {plain, Far, Early} -> {ok, Far, Early};
+        {_EndedOrLater, _Far, _} -> {error, closed};
+        {error, _} = Error -> Error
+    end;
+connect(_Own, Node, _NoStream) ->
+    epmesh_exchange:connect(Node, join_ms()).
+
+%% The timeout for connecting through the peer. It grows with net_setuptime, so that an attempt that
+%% a cut has stalled can use nearly all the time that distribution allows.
+join_ms() ->
+    max(ms(join), net_kernel:connecttime() - 500).
+
+%% Asking the peer, and waiting for it.
 
 -spec ask(Node :: binary(), inet | inet6) -> answer().
 ask(Node, Family) ->
@@ -41,7 +231,7 @@ await(Node, Family, First, Take) ->
     await(Node, Family, First, Take, Deadline).
 
 await(Node, Family, Answer, Take, Deadline) ->
-    case choose(Answer, Node, Family, Take, now_ms() < Deadline) of
+    case try_route(Answer, Node, Family, Take, now_ms() < Deadline) of
         again ->
             timer:sleep(ms(poll)),
             await(Node, Family, ask_again(Answer, Node, Family), Take, Deadline);
@@ -49,7 +239,7 @@ await(Node, Family, Answer, Take, Deadline) ->
             Result
     end.
 
-choose({outage, Whose, Route}, Node, Family, Take, HasTime) ->
+try_route({outage, Whose, Route}, Node, Family, Take, HasTime) ->
     Peer = peer(Whose, Node),
     case HasTime andalso epmesh_streams_api:awaits(Peer) of
         true ->
@@ -62,7 +252,7 @@ choose({outage, Whose, Route}, Node, Family, Take, HasTime) ->
             ok = epmesh_streams_api:give_up(Peer),
             Take(without(Whose, Route, Node, Family), false)
     end;
-choose(Route, _Node, _Family, Take, HasTime) ->
+try_route(Route, _Node, _Family, Take, HasTime) ->
     Take(Route, HasTime).
 
 without(own, direct, Node, _Family) ->

@@ -42,8 +42,9 @@ start_link() ->
 
 init([]) ->
     ok = epmesh_streams_api:check_setting(),
+    ok = epmesh_streams_api:observe_session(),
     %% After a restart of this server, renew the session so that the peer learns the new port.
-    case epmesh_shared_state:stream_address() of
+    case epmesh_streams_api:address() of
         undefined -> ok;
         _ -> epmesh_session:reconnect()
     end,

@@ -6,7 +6,8 @@
 %% of deadlock.
 -module(epmesh_streams_api).
 
--export([is_on/0, check_setting/0, address/2, listen/1, ticket/0, accepted/0, join/0, publish/1]).
+-export([is_on/0, check_setting/0, observe_session/0, address/0, listen/0, listen/1, dial/4]).
+-export([accepted/0, join/0, publish/1]).
 -export([rejoin/2, leave/0, find/1, resumed/0, exist/0, have_room/0, info/0, borrow/2]).
 -export([reached/0, is_reached/0, probe_later/1, late/1]).
 -export([report/2, connected/2, dialled/1, linked/1, listed/1]).
@@ -26,15 +27,16 @@ setting() ->
         "false" ->
             {false, 'EPMESH_RESUME'};
         _ ->
-            case is_off_by_default(epmesh_situation:peer(), epmesh_situation:relay()) of
+            DialsDirectly = epmesh_situation:fact(dials_directly),
+            case is_off_by_default(DialsDirectly, epmesh_situation:relay()) of
                 true -> {false, tool};
                 false -> true
             end
     end.
 
-is_off_by_default(forwarded, _Relay) -> false;
-is_off_by_default(_Peer, required) -> epmesh_situation:is_escript();
-is_off_by_default(_Peer, _Relay) -> epmesh_situation:is_tool().
+is_off_by_default(_DialsDirectly = false, _Relay) -> false;
+is_off_by_default(true, required) -> epmesh_situation:is_escript();
+is_off_by_default(true, _Relay) -> epmesh_situation:is_tool().
 
 -spec is_on() -> boolean().
 is_on() -> setting() =:= true.
@@ -50,17 +52,30 @@ check_setting() ->
 
 variable() -> os:getenv("EPMESH_RESUME", "").
 
+-spec observe_session() -> ok.
+observe_session() ->
+    epmesh_observer:subscribe(#{
+        linked => fun ?MODULE:linked/1,
+        listed => fun ?MODULE:listed/1,
+        has_connections => fun ?MODULE:exist/0,
+        is_waiting => fun ?MODULE:are_waiting/0,
+        port => fun ?MODULE:listen/0
+    }).
+
 %% The address at which to accept streams from this session's peer. An address other than loopback
 %% is used only if the peer relays this node's connections. Otherwise only EPMESH_VIA clients would
 %% open streams, which does not justify a port that the network can reach.
--spec address(epmesh_codec:welcome(), gen_tcp:socket()) -> inet:ip_address() | undefined.
-address(#{through_peer := IsRelayed}, Session) ->
-    case inet:sockname(Session) of
-        {ok, {Address, _}} when IsRelayed -> Address;
-        {ok, {{127, _, _, _} = Loopback, _}} -> Loopback;
-        {ok, {{0, 0, 0, 0, 0, 0, 0, 1} = Loopback, _}} -> Loopback;
+-spec address() -> inet:ip_address() | undefined.
+address() ->
+    case epmesh_shared_state:peer_features() of
+        #{own_address := Address, through_peer := true} -> Address;
+        #{own_address := {127, _, _, _} = Loopback} -> Loopback;
+        #{own_address := {0, 0, 0, 0, 0, 0, 0, 1} = Loopback} -> Loopback;
         _ -> undefined
     end.
+
+-spec listen() -> {inet:port_number(), Ticket :: binary()} | undefined.
+listen() -> listen(address()).
 
 %% Opens the port for incoming streams at Address, or closes it if Address is undefined. Only
 %% clients that present the returned ticket are served.
@@ -71,8 +86,16 @@ listen(Address) ->
         false -> call({listen, undefined}, undefined)
     end.
 
--spec ticket() -> binary() | undefined.
-ticket() -> call(ticket, undefined).
+%% Asks the peer for a cable. The ticket proves to the peer that this node runs on the same host, so
+%% the peer connects it even without the setting remote-access.
+-spec dial(Own :: binary(), Node :: binary(), epmesh_codec:mode(), Timeout :: pos_integer()) ->
+    {epmesh_codec:outcome(), gen_tcp:socket(), Early :: binary()}
+    | {error, epmesh_session:failure()}.
+dial(Own, Node, Mode, Timeout) ->
+    epmesh_exchange:stream(Own, Node, Mode, ticket(epmesh_situation:relay()), Timeout).
+
+ticket(required) -> undefined;
+ticket(_Relay) -> call(ticket, undefined).
 
 %% Records that the relay has connected to the port, and shown the ticket.
 -spec reached() -> ok.
@@ -131,7 +154,7 @@ probe_later(Ends) -> gen_server:cast(?SERVER, {probe_later, self(), Ends}).
 late(Ends) -> gen_server:cast(?SERVER, {late, Ends}).
 
 %% Events for epmesh_redial_schedule. Carriers call report/2 and dialled/1, their attempts call
-%% connected/2, and the session calls linked/1 and listed/1.
+%% connected/2, and linked/1 and listed/1 observe the session.
 
 -spec report(epmesh_cable_choice:status(), epmesh_liveness:ends()) -> ok.
 report(Status, Ends) when Status =:= silent; Status =:= broken -> event({Status, self(), Ends});
