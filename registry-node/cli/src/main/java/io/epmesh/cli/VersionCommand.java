@@ -40,13 +40,13 @@ record VersionCommand(PeerOptions peer) implements Command {
         table.row("epmesh", SoftwareVersion.text(), "", "");
         welcome.ifPresent(w -> table.row("peer", w.software(), w.peer(), w.mesh()));
         table.row("java", java, "", "");
-        peer.print(table, out -> MeshJson.texts(out, versions));
+        peer.output().print(table, out -> MeshJson.texts(out, versions));
         return ExitCode.OK;
     }
 
     /// A peer that does not answer is not an error: only its version is left out.
     private Optional<Welcome> welcome() throws ConfigurationException {
-        try (MeshClient client = peer.connect()) {
+        try (MeshClient client = peer.finder().openToRead()) {
             return Optional.of(client.welcome());
         } catch (MeshClientException noPeer) {
             return Optional.empty();

@@ -37,6 +37,20 @@ class LayeringTest {
                 .check(CLASSES);
     }
 
+    /// `shell` forwards a port, and `doctor` looks for cuts.
+    @Test
+    void commands_thatNeitherCutNorForward_knowNoRelay() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.epmesh.cli.partitions", "io.epmesh.doctor..")
+                .and()
+                .haveNameNotMatching(".*\\.(PeerRoutes|DoctorCommand)(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.epmesh.addon.relay..")
+                .check(CLASSES);
+    }
+
     @Test
     void commands_knowNoNetty() {
         noClasses()

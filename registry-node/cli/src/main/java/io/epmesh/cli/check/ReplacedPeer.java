@@ -11,7 +11,7 @@ import io.epmesh.api.config.SocketUnits;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.base.network.Addresses;
-import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.session.LocalPeer;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.PeerEntry;
 import java.net.InetSocketAddress;
@@ -47,11 +47,11 @@ record ReplacedPeer(
             return Optional.empty();
         }
         try (MeshClient client =
-                MeshClient.connect(PeerOptions.loopback(), port, terminal.timing().session())) {
+                MeshClient.connect(LocalPeer.loopback(), port, terminal.timing().session())) {
             List<Setting> settings = client.settings();
             Configuration peer =
                     Configuration.of(
-                            PeerOptions.sourcesOf(settings, port),
+                            LocalPeer.sourcesOf(settings, port),
                             HostFacts.read(terminal.environment()));
             List<ListenCheck.Port> ports = new ArrayList<>(ListenCheck.ports(peer));
             // The EPMD server listens on these addresses besides those of its setting.

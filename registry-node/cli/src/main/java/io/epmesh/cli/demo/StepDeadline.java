@@ -1,7 +1,6 @@
 package io.epmesh.cli.demo;
 
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 
 /// Paces the retries of one step, for at most [Sandbox#STEP_TIMEOUT].
 final class StepDeadline {
@@ -15,10 +14,7 @@ final class StepDeadline {
 
     /// Waits for the next attempt. Returns false if the time is up.
     boolean pause() throws InterruptedException {
-        LockSupport.parkNanos(PAUSE.toNanos());
-        if (Thread.interrupted()) {
-            throw new InterruptedException();
-        }
+        Thread.sleep(PAUSE);
         return elapsed().compareTo(Sandbox.STEP_TIMEOUT) < 0;
     }
 }

@@ -38,26 +38,29 @@ public final class ClusterCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.query(client -> {
-            List<NodeEntry> nodes = client.list(NameCalls.CLUSTER, pattern);
-            Table table = new Table("NODE", "STATE", "CAUSE", "LACKS");
-            for (NodeEntry node : NaturalOrder.byNode(nodes, NodeEntry::node)) {
-                ClusterState state = node.clusterNow().orElse(ClusterState.UNKNOWN);
-                table.row(
-                        node.node().toString(),
-                        state.kind().toString(),
-                        state.cause(),
-                        state.lacksText());
-            }
-            peer.print(table, out -> MeshJson.names(out, nodes));
-            if (nodes.isEmpty()) {
-                peer.terminal()
-                        .error(
-                                "note: no node that matches %s connects by itself, as with EPMESH_AUTO_CONNECT"
-                                        .formatted(pattern));
-            }
-            return states(nodes).anyMatch(ClusterState::isSplit) ? ExitCode.NO : ExitCode.OK;
-        });
+        return peer.sessions()
+                .query(client -> {
+                    List<NodeEntry> nodes = client.list(NameCalls.CLUSTER, pattern);
+                    Table table = new Table("NODE", "STATE", "CAUSE", "LACKS");
+                    for (NodeEntry node : NaturalOrder.byNode(nodes, NodeEntry::node)) {
+                        ClusterState state = node.clusterNow().orElse(ClusterState.UNKNOWN);
+                        table.row(
+                                node.node().toString(),
+                                state.kind().toString(),
+                                state.cause(),
+                                state.lacksText());
+                    }
+                    peer.output().print(table, out -> MeshJson.names(out, nodes));
+                    if (nodes.isEmpty()) {
+                        peer.terminal()
+                                .error(
+                                        "note: no node that matches %s connects by itself, as with EPMESH_AUTO_CONNECT"
+                                                .formatted(pattern));
+                    }
+                    return states(nodes).anyMatch(ClusterState::isSplit)
+                            ? ExitCode.NO
+                            : ExitCode.OK;
+                });
     }
 
     /// Counts the states, as in `2 whole, 1 split`; empty if no node reports one.

@@ -57,7 +57,7 @@ public final class ConfigCheckCommand implements Command {
         List<String> errors = sentences(result, it -> !it.isWarning());
         List<String> warnings = sentences(result, Obstacle::isWarning);
         if (peer.format == Format.JSON) {
-            peer.json(out -> write(out, errors, warnings));
+            peer.output().json(out -> write(out, errors, warnings));
         } else {
             errors.forEach(peer.terminal()::error);
             warnings.forEach(it -> peer.terminal().error("warning: " + it));

@@ -20,12 +20,13 @@ public record ConfigShowCommand(PeerOptions peer) implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.query(client -> {
-            List<Setting> settings = client.settings();
-            Table table = new Table("KEY", "VALUE", "ORIGIN");
-            settings.forEach(s -> table.row(s.key(), s.value(), s.origin()));
-            peer.print(table, out -> MeshJson.settings(out, settings));
-            return ExitCode.OK;
-        });
+        return peer.sessions()
+                .query(client -> {
+                    List<Setting> settings = client.settings();
+                    Table table = new Table("KEY", "VALUE", "ORIGIN");
+                    settings.forEach(s -> table.row(s.key(), s.value(), s.origin()));
+                    peer.output().print(table, out -> MeshJson.settings(out, settings));
+                    return ExitCode.OK;
+                });
     }
 }

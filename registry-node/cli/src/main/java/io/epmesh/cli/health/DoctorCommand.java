@@ -74,7 +74,7 @@ public final class DoctorCommand implements Command {
         Report report = report();
         List<CheckResult> results = report.results();
         switch (peer.format) {
-            case JSON -> peer.json(out -> CheckResultJson.write(out, results));
+            case JSON -> peer.output().json(out -> CheckResultJson.write(out, results));
             case TABLE -> print(report);
         }
         return results.stream().allMatch(CheckResult::isOk) ? ExitCode.OK : ExitCode.NO;
@@ -99,13 +99,13 @@ public final class DoctorCommand implements Command {
         Optional<Cookie> cookie =
                 Optional.ofNullable(cookieFile)
                         .map(it -> Arguments.cookie(it, peer.terminal().environment()));
-        Sources sources = peer.sourcesOfPeer().orElse(peer.sources());
+        Sources sources = peer.local().sourcesOfPeer().orElse(peer.sources());
         HostFacts facts = HostFacts.read(peer.terminal().environment());
         Path dataDir = Configuration.of(sources, facts).dataDir();
         Optional<PeerAccess> access = Optional.empty();
         boolean isForwarded = peer.isForwarded();
         if (isForwarded || isSet("EPMESH_PEER")) {
-            try (MeshClient client = peer.connectAsNode(name.toString())) {
+            try (MeshClient client = peer.finder().openAsNode(name.toString())) {
                 access = Optional.of(new PeerAccess(client, isForwarded, peer.timing().session()));
             } catch (MeshClientException e) {
                 String advice =
@@ -151,7 +151,7 @@ public final class DoctorCommand implements Command {
         if (name.contains("@")) {
             return name;
         }
-        try (MeshClient client = peer.connectAsNode(name)) {
+        try (MeshClient client = peer.finder().openAsNode(name)) {
             Optional<NodeEntry> known = NodeFinder.findOnThisHost(client, name);
             if (known.isPresent()) {
                 return known.get().node().toString();
@@ -174,9 +174,10 @@ public final class DoctorCommand implements Command {
 
     private List<CheckResult> host() throws ConfigurationException, InterruptedException {
         Sources own = peer.sources();
-        Optional<Sources> ofPeer = peer.sourcesOfPeer();
+        Optional<Sources> ofPeer = peer.local().sourcesOfPeer();
         HostFacts facts = HostFacts.read(peer.terminal().environment());
-        List<EndpointArgument> listed = ofPeer.isEmpty() ? peer.listedElsewhere() : List.of();
+        List<EndpointArgument> listed =
+                ofPeer.isEmpty() ? peer.finder().listedElsewhere() : List.of();
         if (!listed.isEmpty()) {
             return listed.stream().map(this::listedPeer).toList();
         }
@@ -203,7 +204,7 @@ public final class DoctorCommand implements Command {
     /// Checks a peer of `EPMESH_PEER`, on a host that has none of its own.
     private CheckResult listedPeer(EndpointArgument listed) {
         String step = "peer " + listed.host().orElseThrow();
-        try (MeshClient client = peer.connect(listed)) {
+        try (MeshClient client = peer.finder().openListed(listed)) {
             Readiness readiness = client.readiness(Optional.empty());
             return readiness.joined()
                     ? CheckResult.ok(step, "answers this host, and has joined its mesh")
@@ -224,7 +225,7 @@ public final class DoctorCommand implements Command {
                         .map(Setting::key)
                         .toList();
         return peer.config().isPresent()
-                && peer.settingsOfPeer().stream()
+                && peer.local().settingsOfPeer().stream()
                         .filter(it -> it.origin().startsWith("file " + peer.config().get() + ":"))
                         .anyMatch(it -> unset.contains(it.key()));
     }

@@ -37,14 +37,15 @@ public final class EventsCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.query(client -> {
-            if (follow) {
-                client.events(this::print);
-            } else {
-                print(client.events());
-            }
-            return ExitCode.OK;
-        });
+        return peer.sessions()
+                .query(client -> {
+                    if (follow) {
+                        client.events(this::print);
+                    } else {
+                        print(client.events());
+                    }
+                    return ExitCode.OK;
+                });
     }
 
     /// Prints one event per line, in JSON too: a stream has no end at which to close a list.
@@ -53,7 +54,7 @@ public final class EventsCommand implements Command {
     private boolean print(List<Event> events) {
         try {
             for (Event event : events) {
-                peer.line(event.at() + " " + event, out -> EventJson.write(out, event));
+                peer.output().line(event.at() + " " + event, out -> EventJson.write(out, event));
                 if (peer.format == Format.TABLE && kindsSeen.add(event.kind())) {
                     Terms.explain(Stream.of(event.kind()), peer.terminal());
                 }

@@ -29,43 +29,44 @@ public record PeersCommand(PeerOptions peer) implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.query(client -> {
-            List<PeerEntry> peers = client.peers();
-            Optional<String> keyDifferences = KeyDifferences.of(peers);
-            Table table =
-                    new Table(
-                            "PEER",
-                            "HOST",
-                            "STATE",
-                            "ADVERTISE",
-                            "EPMD",
-                            "GOSSIP",
-                            "VERSION",
-                            "NAMES",
-                            "LAST HEARD",
-                            "KEYS",
-                            "");
-            for (PeerEntry entry : NaturalOrder.peers(peers)) {
-                table.row(
-                        entry.id().substring(0, 8),
-                        entry.hosts().isEmpty() ? "?" : entry.hosts().getFirst(),
-                        entry.state().name().toLowerCase(Locale.ROOT),
-                        entry.advertise().stream()
-                                .map(Addresses::compress)
-                                .collect(Collectors.joining(",")),
-                        entry.epmdPort() == 0 ? "" : "" + entry.epmdPort(),
-                        entry.gossipAddress(),
-                        entry.version(),
-                        "" + entry.names(),
-                        heard(entry),
-                        keyDifferences.isPresent() ? String.join(",", entry.keys()) : "",
-                        entry.self() ? "(this peer)" : "");
-            }
-            peer.print(table, out -> MeshJson.peers(out, peers));
-            keyDifferences.ifPresent(
-                    it -> peer.terminal().error("warning: " + Table.printable(it)));
-            return ExitCode.OK;
-        });
+        return peer.sessions()
+                .query(client -> {
+                    List<PeerEntry> peers = client.peers();
+                    Optional<String> keyDifferences = KeyDifferences.of(peers);
+                    Table table =
+                            new Table(
+                                    "PEER",
+                                    "HOST",
+                                    "STATE",
+                                    "ADVERTISE",
+                                    "EPMD",
+                                    "GOSSIP",
+                                    "VERSION",
+                                    "NAMES",
+                                    "LAST HEARD",
+                                    "KEYS",
+                                    "");
+                    for (PeerEntry entry : NaturalOrder.peers(peers)) {
+                        table.row(
+                                entry.id().substring(0, 8),
+                                entry.hosts().isEmpty() ? "?" : entry.hosts().getFirst(),
+                                entry.state().name().toLowerCase(Locale.ROOT),
+                                entry.advertise().stream()
+                                        .map(Addresses::compress)
+                                        .collect(Collectors.joining(",")),
+                                entry.epmdPort() == 0 ? "" : "" + entry.epmdPort(),
+                                entry.gossipAddress(),
+                                entry.version(),
+                                "" + entry.names(),
+                                heard(entry),
+                                keyDifferences.isPresent() ? String.join(",", entry.keys()) : "",
+                                entry.self() ? "(this peer)" : "");
+                    }
+                    peer.output().print(table, out -> MeshJson.peers(out, peers));
+                    keyDifferences.ifPresent(
+                            it -> peer.terminal().error("warning: " + Table.printable(it)));
+                    return ExitCode.OK;
+                });
     }
 
     private static String heard(PeerEntry entry) {

@@ -33,30 +33,36 @@ public record StatusCommand(PeerOptions peer) implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.query(client -> {
-            Status queried = client.status();
-            Readiness own = client.readiness(Optional.empty());
-            List<PeerEntry> peers = client.peers();
-            Status status = queried.withUnasked(peers);
-            List<PeerRef> orphaned = Status.orphaned(peers.iterator());
-            switch (peer.format) {
-                case TABLE -> {
-                    PeerNames names = new PeerNames(status, orphaned);
-                    new PeerTables(status, names).print(peer.terminal().out());
-                    Optional<List<Setting>> settings = settings(client);
-                    print(
-                            new StatusSummary(
-                                    status, own, peers, settings.orElse(List.of()), names),
-                            client.welcome().mesh(),
-                            settings.isPresent());
-                }
-                case JSON ->
-                        peer.json(out ->
-                                StatusJson.write(
-                                        out, client.welcome().mesh(), status, own, orphaned));
-            }
-            return status.converged() ? ExitCode.OK : ExitCode.NO;
-        });
+        return peer.sessions()
+                .query(client -> {
+                    Status queried = client.status();
+                    Readiness own = client.readiness(Optional.empty());
+                    List<PeerEntry> peers = client.peers();
+                    Status status = queried.withUnasked(peers);
+                    List<PeerRef> orphaned = Status.orphaned(peers.iterator());
+                    switch (peer.format) {
+                        case TABLE -> {
+                            PeerNames names = new PeerNames(status, orphaned);
+                            new PeerTables(status, names).print(peer.terminal().out());
+                            Optional<List<Setting>> settings = settings(client);
+                            print(
+                                    new StatusSummary(
+                                            status, own, peers, settings.orElse(List.of()), names),
+                                    client.welcome().mesh(),
+                                    settings.isPresent());
+                        }
+                        case JSON ->
+                                peer.output()
+                                        .json(out ->
+                                                StatusJson.write(
+                                                        out,
+                                                        client.welcome().mesh(),
+                                                        status,
+                                                        own,
+                                                        orphaned));
+                    }
+                    return status.converged() ? ExitCode.OK : ExitCode.NO;
+                });
     }
 
     /// Empty if the peer refuses them, as it does for a client on another host.
@@ -74,7 +80,7 @@ public record StatusCommand(PeerOptions peer) implements Command {
         Terminal terminal = peer.terminal();
         summary.hosts(meshName).forEach(terminal::printLine);
         String cluster = "";
-        try (MeshClient client = peer.connect()) {
+        try (MeshClient client = peer.finder().openToRead()) {
             StatusSummary.contents(client).forEach(terminal::printLine);
             cluster = cluster(client);
         } catch (ConfigurationException | MeshClientException e) {
@@ -104,7 +110,7 @@ public record StatusCommand(PeerOptions peer) implements Command {
     }
 
     private Stream<String> clearText() {
-        try (MeshClient client = peer.connect()) {
+        try (MeshClient client = peer.finder().openToRead()) {
             return peer.doctor().clearText(client).stream()
                     .map(it -> it.text() + "; " + it.advice());
         } catch (ConfigurationException | MeshClientException e) {

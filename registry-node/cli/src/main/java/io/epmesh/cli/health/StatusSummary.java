@@ -1,9 +1,5 @@
 package io.epmesh.cli.health;
 
-import io.epmesh.addon.relay.api.RelayClient;
-import io.epmesh.addon.relay.rules.RuleEntry;
-import io.epmesh.addon.relay.rules.RuleWords;
-import io.epmesh.addon.relay.rules.SortedRules;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.Setting;
@@ -21,6 +17,7 @@ import io.epmesh.api.session.NameCalls;
 import io.epmesh.api.session.Nothing;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
+import io.epmesh.cli.partitions.RulesInForce;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
@@ -41,7 +38,6 @@ record StatusSummary(
         List<PeerEntry> peers,
         List<Setting> settings,
         PeerNames names) {
-    private static final int MAX_RULES = 5;
 
     List<String> hosts(String meshName) {
         String self =
@@ -100,19 +96,9 @@ record StatusSummary(
         lines.add(
                 line("mappings", all.mappings() + inConflict(all.mappingConflicts(), "mappings")));
         client.extendDeadline();
-        List<RuleEntry> rules = SortedRules.of(new RelayClient(client).cables().rules());
-        lines.add(
-                line(
-                        "cuts",
-                        rules.isEmpty()
-                                ? "none"
-                                : rules.size()
-                                        + " in force; 'epmesh cables' lists them,"
-                                        + " 'epmesh fix --all' ends them"));
-        for (RuleEntry rule : rules.subList(0, Math.min(rules.size(), MAX_RULES))) {
-            String end = rule.remaining().map(it -> Words.time(it) + " left").orElse("until fixed");
-            lines.add(line("", RuleWords.of(rule) + ", " + end));
-        }
+        List<String> cuts = RulesInForce.summary(client);
+        lines.add(line("cuts", cuts.getFirst()));
+        cuts.stream().skip(1).forEach(rule -> lines.add(line("", rule)));
         return lines;
     }
 

@@ -175,16 +175,18 @@ public final class AddNodeCommand implements Command {
                                 name,
                                 new MappingValue(address.host(), port, override, member),
                                 Optional.empty()));
-        return peer.write(
-                (client, _) ->
-                        peer.done(
-                                "added %s at %s".formatted(name, endpoint)
-                                        + notes(client, name)
-                                        + loopbackNote(client, request)
-                                        + awaitHostsFile(client, name.host())),
-                client ->
-                        override
-                                ? addOverride(client, request)
-                                : client.write(MappingCalls.ADD, SentMapping.of(request)));
+        return peer.sessions()
+                .write(
+                        (client, _) ->
+                                peer.output()
+                                        .done(
+                                                "added %s at %s".formatted(name, endpoint)
+                                                        + notes(client, name)
+                                                        + loopbackNote(client, request)
+                                                        + awaitHostsFile(client, name.host())),
+                        client ->
+                                override
+                                        ? addOverride(client, request)
+                                        : client.write(MappingCalls.ADD, SentMapping.of(request)));
     }
 }

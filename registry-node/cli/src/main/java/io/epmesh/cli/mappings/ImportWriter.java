@@ -8,6 +8,7 @@ import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.session.Sessions;
 import io.epmesh.gossip.WriteOutcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,15 +40,14 @@ final class ImportWriter {
         if (changes.isEmpty()) {
             return Optional.empty();
         }
-        try (MeshClient client = peer.connectToWrite()) {
+        try (MeshClient client = peer.finder().openToWrite()) {
             Optional<Failure> failure = write(changes, MappingBatch.MAX_CHANGES, client);
             warning = client.warning();
             return failure;
         } catch (ConfigurationException e) {
             return Optional.of(new Failure(ExitCode.USAGE, String.valueOf(e.getMessage())));
         } catch (MeshClientException e) {
-            return Optional.of(
-                    new Failure(PeerOptions.exitCode(e), String.valueOf(e.getMessage())));
+            return Optional.of(new Failure(Sessions.exitCode(e), String.valueOf(e.getMessage())));
         }
     }
 

@@ -28,34 +28,35 @@ public record MappingsCommand(PeerOptions peer) implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.query(client -> {
-            client.extendDeadline();
-            List<MappingEntry> mappings = client.mappings();
-            Table table =
-                    new Table(
-                            "NODE",
-                            "ADDRESS",
-                            "GIVEN AS",
-                            "BY",
-                            "WHEN",
-                            "WINS OVER",
-                            "OVERRIDE",
-                            "MEMBER");
-            for (MappingEntry mapping : NaturalOrder.byNode(mappings, MappingEntry::node)) {
-                table.row(
-                        mapping.node().toString(),
-                        NodeRows.endpoint(mapping.address(), mapping.port()),
-                        mapping.host().orElse(""),
-                        mapping.writer().orElse(""),
-                        mapping.when().truncatedTo(ChronoUnit.SECONDS).toString(),
-                        mapping.conflicts().stream()
-                                .map(r -> NodeRows.endpoint(r.address(), r.port()))
-                                .collect(Collectors.joining(" ")),
-                        mapping.override() ? "yes" : "",
-                        mapping.member() ? "yes" : "");
-            }
-            peer.print(table, out -> MeshJson.mappings(out, mappings));
-            return ExitCode.OK;
-        });
+        return peer.sessions()
+                .query(client -> {
+                    client.extendDeadline();
+                    List<MappingEntry> mappings = client.mappings();
+                    Table table =
+                            new Table(
+                                    "NODE",
+                                    "ADDRESS",
+                                    "GIVEN AS",
+                                    "BY",
+                                    "WHEN",
+                                    "WINS OVER",
+                                    "OVERRIDE",
+                                    "MEMBER");
+                    for (MappingEntry mapping : NaturalOrder.byNode(mappings, MappingEntry::node)) {
+                        table.row(
+                                mapping.node().toString(),
+                                NodeRows.endpoint(mapping.address(), mapping.port()),
+                                mapping.host().orElse(""),
+                                mapping.writer().orElse(""),
+                                mapping.when().truncatedTo(ChronoUnit.SECONDS).toString(),
+                                mapping.conflicts().stream()
+                                        .map(r -> NodeRows.endpoint(r.address(), r.port()))
+                                        .collect(Collectors.joining(" ")),
+                                mapping.override() ? "yes" : "",
+                                mapping.member() ? "yes" : "");
+                    }
+                    peer.output().print(table, out -> MeshJson.mappings(out, mappings));
+                    return ExitCode.OK;
+                });
     }
 }

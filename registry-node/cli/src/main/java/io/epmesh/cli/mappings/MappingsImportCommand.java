@@ -86,36 +86,37 @@ public final class MappingsImportCommand implements Command {
                                     .formatted(file, Limits.MAPPINGS));
             return ExitCode.NO;
         }
-        return peer.preview(client -> {
-            ImportPlan plan = plan(parsed, client, progress);
-            if (!plan.errors().isEmpty()) {
-                return reject(plan.errors());
-            }
-            reportSkipped(plan, parsed.skipped());
-            if (prune.isPresent() && !plan.hasMappings()) {
-                peer.terminal()
-                        .error(
-                                ("%s has no mapping, so nothing was removed. To remove single"
-                                                + " mappings, use 'epmesh remove-node'")
-                                        .formatted(file));
-                return ExitCode.USAGE;
-            }
-            List<FullName> removals = prune.map(plan::missingFromFile).orElse(List.of());
-            int exitCode =
-                    switch (order(plan, removals, client, progress)) {
-                        case ImportOrder.TooLarge(String reason) -> {
-                            peer.terminal().error("nothing was imported: " + reason);
-                            yield ExitCode.NO;
-                        }
-                        case ImportOrder.Fits(List<ImportChange> changes) ->
-                                dryRun ? preview(plan, removals) : write(changes, progress);
-                    };
-            if (exitCode == ExitCode.OK) {
-                summarize(plan, parsed.skipped().size(), removals.size());
-                noteLoopback(plan);
-            }
-            return exitCode;
-        });
+        return peer.sessions()
+                .preview(client -> {
+                    ImportPlan plan = plan(parsed, client, progress);
+                    if (!plan.errors().isEmpty()) {
+                        return reject(plan.errors());
+                    }
+                    reportSkipped(plan, parsed.skipped());
+                    if (prune.isPresent() && !plan.hasMappings()) {
+                        peer.terminal()
+                                .error(
+                                        ("%s has no mapping, so nothing was removed. To remove single"
+                                                        + " mappings, use 'epmesh remove-node'")
+                                                .formatted(file));
+                        return ExitCode.USAGE;
+                    }
+                    List<FullName> removals = prune.map(plan::missingFromFile).orElse(List.of());
+                    int exitCode =
+                            switch (order(plan, removals, client, progress)) {
+                                case ImportOrder.TooLarge(String reason) -> {
+                                    peer.terminal().error("nothing was imported: " + reason);
+                                    yield ExitCode.NO;
+                                }
+                                case ImportOrder.Fits(List<ImportChange> changes) ->
+                                        dryRun ? preview(plan, removals) : write(changes, progress);
+                            };
+                    if (exitCode == ExitCode.OK) {
+                        summarize(plan, parsed.skipped().size(), removals.size());
+                        noteLoopback(plan);
+                    }
+                    return exitCode;
+                });
     }
 
     private static MappingFile parse(String text, Progress progress) throws IOException {
@@ -199,7 +200,7 @@ public final class MappingsImportCommand implements Command {
         try (var _ = progress.show(() -> "written " + done.get())) {
             failure = writer.run(changes);
         }
-        writer.warning().ifPresent(peer::warn);
+        writer.warning().ifPresent(peer.sessions()::warn);
         if (failure.isEmpty()) {
             return ExitCode.OK;
         }
@@ -242,6 +243,7 @@ public final class MappingsImportCommand implements Command {
                 counts.entrySet().stream()
                         .map(it -> it.getValue() + " " + it.getKey())
                         .collect(Collectors.joining(", "));
-        peer.line(dryRun ? text + " (dry run)" : text, out -> MeshJson.counts(out, counts));
+        peer.output()
+                .line(dryRun ? text + " (dry run)" : text, out -> MeshJson.counts(out, counts));
     }
 }

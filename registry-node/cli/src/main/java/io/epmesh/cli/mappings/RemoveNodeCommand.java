@@ -27,11 +27,15 @@ public final class RemoveNodeCommand implements Command {
     @Override
     public int run() throws IOException {
         FullName name = Arguments.node(node);
-        return peer.write(
-                (_, done) ->
-                        peer.line(
-                                done.changed() ? "removed " + name : "no mapping of " + name,
-                                out -> MeshJson.removal(out, done)),
-                client -> client.removeMapping(name.toString()));
+        return peer.sessions()
+                .write(
+                        (_, done) ->
+                                peer.output()
+                                        .line(
+                                                done.changed()
+                                                        ? "removed " + name
+                                                        : "no mapping of " + name,
+                                                out -> MeshJson.removal(out, done)),
+                        client -> client.removeMapping(name.toString()));
     }
 }

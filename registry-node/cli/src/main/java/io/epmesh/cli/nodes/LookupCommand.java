@@ -42,20 +42,22 @@ public final class LookupCommand implements Command {
     public int run() throws IOException {
         // Validate the name. The parser needs a host part, so a short name gets a dummy one.
         var _ = Arguments.node(node.contains("@") ? node : node + "@host");
-        return peer.queryAbout(
-                node,
-                client -> {
-                    Optional<NodeEntry> found = NodeFinder.find(client, node);
-                    if (found.isEmpty()) {
-                        peer.terminal().error(notFound(client));
-                        return ExitCode.NO;
-                    }
-                    NodeEntry entry = found.get();
-                    peer.print(
-                            NodeRows.of(List.of(entry), client.peers()),
-                            out -> MeshJson.node(out, entry));
-                    return ExitCode.OK;
-                });
+        return peer.sessions()
+                .queryAbout(
+                        node,
+                        client -> {
+                            Optional<NodeEntry> found = NodeFinder.find(client, node);
+                            if (found.isEmpty()) {
+                                peer.terminal().error(notFound(client));
+                                return ExitCode.NO;
+                            }
+                            NodeEntry entry = found.get();
+                            peer.output()
+                                    .print(
+                                            NodeRows.of(List.of(entry), client.peers()),
+                                            out -> MeshJson.node(out, entry));
+                            return ExitCode.OK;
+                        });
     }
 
     private String notFound(MeshClient client) throws MeshClientException {

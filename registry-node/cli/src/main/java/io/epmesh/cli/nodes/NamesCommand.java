@@ -40,10 +40,14 @@ public final class NamesCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.query(client -> {
-            List<NodeEntry> names = client.names(scope, Optional.ofNullable(match));
-            peer.print(NodeRows.of(names, client.peers()), out -> MeshJson.names(out, names));
-            return ExitCode.OK;
-        });
+        return peer.sessions()
+                .query(client -> {
+                    List<NodeEntry> names = client.names(scope, Optional.ofNullable(match));
+                    peer.output()
+                            .print(
+                                    NodeRows.of(names, client.peers()),
+                                    out -> MeshJson.names(out, names));
+                    return ExitCode.OK;
+                });
     }
 }

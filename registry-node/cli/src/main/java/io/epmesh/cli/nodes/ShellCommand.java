@@ -17,6 +17,7 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.NodeFinder;
 import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.session.Sessions;
 import io.epmesh.cli.terminal.Format;
 import io.epmesh.doctor.NodeRoute;
 import io.epmesh.doctor.inspection.SystemInspector;
@@ -101,7 +102,7 @@ public final class ShellCommand implements Command {
         if (peer.format == Format.JSON && !print) {
             throw new UsageException("--format json needs --print");
         }
-        PeerOptions.SessionAction open =
+        Sessions.SessionAction open =
                 client -> {
                     try {
                         ErlangRuntime runtime =
@@ -117,7 +118,9 @@ public final class ShellCommand implements Command {
                         return ExitCode.USAGE;
                     }
                 };
-        return isPattern() ? peer.query(open) : peer.queryAbout(pattern, open);
+        return isPattern()
+                ? peer.sessions().query(open)
+                : peer.sessions().queryAbout(pattern, open);
     }
 
     /// Reads the cookie for the connection check. Empty if no file was given or if it is a pipe,
@@ -180,7 +183,8 @@ public final class ShellCommand implements Command {
         }
         Configuration configuration =
                 Configuration.of(
-                        peer.sourcesOfPeer().orElse(peer.sources()), HostFacts.read(environment()));
+                        peer.local().sourcesOfPeer().orElse(peer.sources()),
+                        HostFacts.read(environment()));
         RemoteShell shell = new RemoteShell(node);
         NodeRoute.Found route;
         try (SystemInspector inspector =
@@ -350,7 +354,8 @@ public final class ShellCommand implements Command {
         Integer execCode = Integer.getInteger(EXEC_CODE);
         if (print || execCode == null) {
             switch (peer.format) {
-                case JSON -> peer.json(out -> MeshJson.texts(out, Map.of("command", command)));
+                case JSON ->
+                        peer.output().json(out -> MeshJson.texts(out, Map.of("command", command)));
                 case TABLE -> peer.terminal().out().println(command);
             }
             return ExitCode.OK;

@@ -47,16 +47,18 @@ public record CablesCommand(PeerOptions peer) implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.query(client -> {
-            CableList list = new RelayClient(client).cables();
-            List<PeerEntry> peers = client.peers();
-            List<PeerRef> orphaned = Status.orphaned(peers.iterator());
-            switch (peer.format) {
-                case TABLE -> print(list, orphaned, silentRelays(list, peers));
-                case JSON -> peer.json(out -> CableJson.cables(out, list, orphaned));
-            }
-            return ExitCode.OK;
-        });
+        return peer.sessions()
+                .query(client -> {
+                    CableList list = new RelayClient(client).cables();
+                    List<PeerEntry> peers = client.peers();
+                    List<PeerRef> orphaned = Status.orphaned(peers.iterator());
+                    switch (peer.format) {
+                        case TABLE -> print(list, orphaned, silentRelays(list, peers));
+                        case JSON ->
+                                peer.output().json(out -> CableJson.cables(out, list, orphaned));
+                    }
+                    return ExitCode.OK;
+                });
     }
 
     private static List<PeerEntry> silentRelays(CableList list, List<PeerEntry> peers) {

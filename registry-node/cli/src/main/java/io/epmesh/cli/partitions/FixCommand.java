@@ -56,14 +56,15 @@ public final class FixCommand implements Command {
             throw new UsageException("name two sides to fix, or use --rule or --all alone");
         }
         if (id != null) {
-            return peer.changeRules(
-                    it -> text(it, "rule " + id), client -> new RelayClient(client).end(id));
+            return RuleOutput.change(
+                    peer, it -> text(it, "rule " + id), client -> new RelayClient(client).end(id));
         }
         Optional<Sides> sides =
                 all
                         ? Optional.empty()
                         : Optional.of(Arguments.checked(() -> Sides.parse(left, right)));
-        return peer.changeRules(
+        return RuleOutput.change(
+                peer,
                 it -> text(it, sides.map(Sides::toString).orElse("all")),
                 client -> new RelayClient(client).fix(sides));
     }

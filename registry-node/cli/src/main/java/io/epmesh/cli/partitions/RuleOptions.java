@@ -99,7 +99,8 @@ final class RuleOptions {
                 Arguments.checked(() ->
                         new RuleRequest(
                                 links.get(), effect.get(), oneWay, RuleRequest.lasts(duration)));
-        return peer.changeRules(
+        return RuleOutput.change(
+                peer,
                 result -> headline(done, request, result),
                 client -> new RelayClient(client).cut(request));
     }

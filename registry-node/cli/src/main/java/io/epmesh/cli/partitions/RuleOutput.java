@@ -1,20 +1,26 @@
-package io.epmesh.cli.session;
+package io.epmesh.cli.partitions;
 
+import io.epmesh.addon.relay.api.CableJson;
 import io.epmesh.addon.relay.rules.RuleResult;
 import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
 import io.epmesh.api.config.ReportedSettings;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,6 +32,34 @@ final class RuleOutput {
                     .thenComparing(RuleWarning::other, NaturalOrder.TEXTS);
 
     private RuleOutput() {}
+
+    /// Asks the peer to cut or fix, and prints the outcome.
+    static int change(
+            PeerOptions peer,
+            Function<RuleResult, String> done,
+            Function<MeshClient, RuleResult> change)
+            throws IOException {
+        return peer.sessions()
+                .change(client -> {
+                    RuleResult result = change.apply(client);
+                    return switch (result.outcome()) {
+                        case WriteOutcome.Done _ -> {
+                            switch (peer.format) {
+                                case JSON -> peer.output().json(out -> CableJson.done(out, result));
+                                case TABLE ->
+                                        print(
+                                                done.apply(result),
+                                                result,
+                                                client,
+                                                peer.terminal().out());
+                            }
+                            yield result.warnings().isEmpty() ? ExitCode.OK : ExitCode.NO;
+                        }
+                        case WriteOutcome.Refused(String reason) -> peer.sessions().refused(reason);
+                        case WriteOutcome.Unknown(String reason) -> peer.sessions().unknown(reason);
+                    };
+                });
+    }
 
     static void print(String done, RuleResult result, MeshClient peer, PrintStream out) {
         out.println(done);

@@ -4,7 +4,7 @@ import io.epmesh.addon.relay.api.RelayClient;
 import io.epmesh.addon.relay.rules.RuleEntry;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
-import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.session.LocalPeer;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.events.Event;
@@ -24,7 +24,7 @@ final class RuleReport {
 
     static void print(int port, Terminal terminal) {
         try (MeshClient client =
-                MeshClient.connect(PeerOptions.loopback(), port, terminal.timing().session())) {
+                MeshClient.connect(LocalPeer.loopback(), port, terminal.timing().session())) {
             List<RuleEntry> rules = new RelayClient(client).cables().rules();
             if (!rules.isEmpty()) {
                 terminal.error("the command failed with these cuts in force:");

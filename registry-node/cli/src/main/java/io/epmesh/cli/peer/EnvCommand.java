@@ -101,7 +101,7 @@ public final class EnvCommand implements Command {
         try {
             // A node may start before its peer. Then the configuration says where the peer will be.
             HostFacts host = HostFacts.read(environment());
-            Optional<Sources> ofPeer = peer.sourcesOfSupportedPeer();
+            Optional<Sources> ofPeer = peer.local().sourcesOfSupportedPeer();
             Sources sources =
                     ofPeer.isPresent()
                             ? asSeenHere(ofPeer.get(), host)
@@ -190,7 +190,7 @@ public final class EnvCommand implements Command {
             variables.put("ERL_EPMD_PORT", Integer.toString(port));
         }
         switch (peer.format) {
-            case JSON -> peer.json(out -> MeshJson.texts(out, variables));
+            case JSON -> peer.output().json(out -> MeshJson.texts(out, variables));
             case TABLE -> {
                 variables.forEach(this::export);
                 if (!variables.containsKey(INETRC) && namesLostFile(configuration.dataDir())) {

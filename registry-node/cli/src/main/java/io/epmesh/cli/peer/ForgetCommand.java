@@ -90,9 +90,12 @@ public final class ForgetCommand implements Command {
         }
         if (names.size() == 1 && !dryRun) {
             String name = names.iterator().next();
-            return peer.write("forgot " + name, client -> client.write(PeerCalls.FORGET, name));
+            return peer.sessions()
+                    .write("forgot " + name, client -> client.write(PeerCalls.FORGET, name));
         }
-        return dryRun ? peer.preview(this::forgetAll) : peer.change(this::forgetAll);
+        return dryRun
+                ? peer.sessions().preview(this::forgetAll)
+                : peer.sessions().change(this::forgetAll);
     }
 
     private int forgetAll(MeshClient client) throws MeshClientException, IOException {
@@ -111,7 +114,7 @@ public final class ForgetCommand implements Command {
         }
         switch (peer.format) {
             case TABLE -> print(results);
-            case JSON -> peer.json(out -> write(out, results));
+            case JSON -> peer.output().json(out -> write(out, results));
         }
         return results.stream().mapToInt(it -> exitCode(it.outcome())).max().orElse(ExitCode.OK);
     }

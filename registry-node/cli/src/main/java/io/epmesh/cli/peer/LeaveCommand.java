@@ -20,7 +20,7 @@ public record LeaveCommand(PeerOptions peer) implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.write("left the mesh", LeaveCommand::leave);
+        return peer.sessions().write("left the mesh", LeaveCommand::leave);
     }
 
     /// Asks the peer to leave, and waits until it has closed its port. An epmd that starts before

@@ -50,7 +50,7 @@ public final class WaitCommand implements Command {
             peer.terminal().error(Table.printable(failure.get()));
             return ExitCode.NO;
         }
-        peer.done("joined");
+        peer.output().done("joined");
         return ExitCode.OK;
     }
 
@@ -68,7 +68,7 @@ public final class WaitCommand implements Command {
     /// usually starts a node. If only a slow resolver holds that file up, the command waits, but
     /// succeeds at the timeout.
     private boolean isReady(Duration remaining) throws ConfigurationException {
-        try (MeshClient client = peer.connect(remaining)) {
+        try (MeshClient client = peer.finder().openOwn(remaining)) {
             Readiness readiness = client.readiness(Optional.empty());
             failure =
                     readiness.joined()

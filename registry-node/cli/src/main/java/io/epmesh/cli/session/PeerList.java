@@ -71,7 +71,7 @@ record PeerList(List<EndpointArgument> own, List<EndpointArgument> all) {
     }
 
     static String host(EndpointArgument peer) {
-        return peer.host().orElseGet(PeerOptions::loopback);
+        return peer.host().orElseGet(LocalPeer::loopback);
     }
 
     private static boolean isKnownAsOwn(String host) {

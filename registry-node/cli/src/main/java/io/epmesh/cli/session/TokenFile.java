@@ -1,0 +1,30 @@
+package io.epmesh.cli.session;
+
+import io.epmesh.api.config.ConfigurationException;
+import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.api.config.Operator;
+import io.epmesh.api.config.Sources;
+import io.epmesh.api.config.Syntax;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// Reads the operator's token from `operator-file`, if that is set.
+final class TokenFile {
+    private TokenFile() {}
+
+    static Optional<Operator> read(Sources sources) throws ConfigurationException {
+        Optional<Path> file =
+                sources.value(ConfigurationKey.OPERATOR_FILE, Syntax.NONE, Syntax.FILE).stream()
+                        .findFirst();
+        try {
+            return file.isPresent() ? Optional.of(Operator.read(file.get())) : Optional.empty();
+        } catch (IOException e) {
+            boolean isDenied =
+                    file.filter(it -> !Files.isReadable(it) && !Files.notExists(it)).isPresent();
+            throw new ConfigurationException(
+                    e.getMessage() + (isDenied ? ". " + Operator.SERVICE_ADVICE : ""));
+        }
+    }
+}
