@@ -26,6 +26,7 @@ import io.epmesh.core.session.MeshSessions;
 import io.epmesh.core.session.SessionAccess;
 import io.epmesh.core.session.SessionHooks;
 import io.epmesh.epmd.EpmdServer;
+import io.epmesh.epmd.requests.Directory;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.names.OwnNodes;
 import io.netty.channel.Channel;
@@ -56,7 +57,8 @@ public final class Core implements ReplicatedMesh.ThisPeer {
     public interface Hooks {
         SessionHooks sessions();
 
-        EpmdDirectory.RelayPorts relayPorts();
+        /// {@return what answers the EPMD port, given what the core would answer}
+        Directory directory(EpmdDirectory plain);
 
         /// Reports on the files that the add-ons write.
         ///
@@ -120,14 +122,13 @@ public final class Core implements ReplicatedMesh.ThisPeer {
                         this::settings,
                         new SessionAccess(
                                 Core::isLocal, lookups.access()::admitsMeshReader, operator));
-        EpmdDirectory directory =
-                new EpmdDirectory(
-                        lookups.resolver(),
-                        mesh,
-                        hooks.relayPorts(),
-                        lookups.unmapped(),
-                        registry.waits(),
-                        lifetime::killRequested);
+        Directory directory =
+                hooks.directory(
+                        new EpmdDirectory(
+                                lookups.resolver(),
+                                mesh,
+                                registry.waits(),
+                                lifetime::killRequested));
         epmdStarter =
                 new EpmdStarter(
                         configuration,

@@ -2,8 +2,6 @@ package io.epmesh.core;
 
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.HostAliases;
-import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.core.epmd.UnmappedNodes;
 import io.epmesh.core.local.AccessRules;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.local.PeerAddresses;
@@ -13,11 +11,7 @@ import io.epmesh.core.lookup.ThisHost;
 /// The components of a peer that check which clients may look up nodes, and that resolve those
 /// lookups.
 public record LookupParts(
-        PeerAddresses peers,
-        AccessRules access,
-        HostAliases aliases,
-        Resolver resolver,
-        UnmappedNodes unmapped) {
+        PeerAddresses peers, AccessRules access, HostAliases aliases, Resolver resolver) {
     public static LookupParts of(RegistryParts registry) {
         Configuration configuration = registry.configuration();
         LocalNodes nodes = registry.nodes();
@@ -33,19 +27,13 @@ public record LookupParts(
                 new Resolver(
                         () -> nodes.hosts().getFirst(),
                         configuration.staticPorts(),
-                        configuration.relay(),
+                        configuration.relay().meshHosts(),
                         ThisHost.of(
                                 nodes,
                                 aliases,
                                 it ->
                                         (peers.contains(it) || access.mayRegister(it))
                                                 && access.mayReadMesh(it)));
-        UnmappedNodes unmapped =
-                new UnmappedNodes(
-                        registry.deadlines().of(UnmappedNodes.EPMD_TIMEOUT),
-                        it -> peers.contains(it) || OwnAddresses.contains(it),
-                        configuration.epmd()::mayProbe,
-                        registry.handshake()::ask);
-        return new LookupParts(peers, access, aliases, resolver, unmapped);
+        return new LookupParts(peers, access, aliases, resolver);
     }
 }

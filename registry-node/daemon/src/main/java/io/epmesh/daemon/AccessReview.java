@@ -1,7 +1,7 @@
 package io.epmesh.daemon;
 
-import io.epmesh.addon.relay.PeerRelay;
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.core.RelayHooks;
 import io.epmesh.core.local.PeerAddresses;
 import io.epmesh.core.session.MeshSessions;
 import io.epmesh.gossip.PeerId;
@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 final class AccessReview {
     private final PeerAddresses peers;
     private final MeshSessions sessions;
-    private final PeerRelay relay;
+    private final RelayHooks relay;
     private Map<PeerId, PeerDescription> last = Map.of();
     private long mappedRemovals;
 
-    AccessReview(PeerAddresses peers, MeshSessions sessions, PeerRelay relay) {
+    AccessReview(PeerAddresses peers, MeshSessions sessions, RelayHooks relay) {
         this.peers = peers;
         this.sessions = sessions;
         this.relay = relay;
@@ -47,7 +47,7 @@ final class AccessReview {
         last = now;
         sessions.review();
         if (!gone.isEmpty()) {
-            relay.resetTunnels(gone);
+            relay.resetCablesOf(gone);
         }
     }
 }

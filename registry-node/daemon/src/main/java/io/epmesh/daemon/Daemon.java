@@ -2,10 +2,6 @@ package io.epmesh.daemon;
 
 import io.epmesh.addon.dns.PeerDns;
 import io.epmesh.addon.http.HttpPorts;
-import io.epmesh.addon.http.Monitoring;
-import io.epmesh.addon.http.PeerMonitoring;
-import io.epmesh.addon.relay.RelayAddon;
-import io.epmesh.addon.relay.TunnelKey;
 import io.epmesh.addon.tls.NodeTls;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.Operator;
@@ -20,6 +16,7 @@ import io.epmesh.core.Core;
 import io.epmesh.core.Lifetime;
 import io.epmesh.core.LookupParts;
 import io.epmesh.core.RegistryParts;
+import io.epmesh.core.RelayHooks;
 import io.epmesh.core.epmd.EpmdDirectory;
 import io.epmesh.core.mesh.DataDirectory;
 import io.epmesh.core.mesh.Replication;
@@ -27,6 +24,7 @@ import io.epmesh.core.mesh.SetAsideData;
 import io.epmesh.core.network.PeerNetwork;
 import io.epmesh.core.session.SessionHooks;
 import io.epmesh.epmd.EpmdServer;
+import io.epmesh.epmd.requests.Directory;
 import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -46,13 +44,16 @@ import java.util.function.Consumer;
 public final class Daemon implements Core.Hooks {
     private static final Logger LOG = System.getLogger(Daemon.class.getName());
 
+    private static final boolean HAS_RELAY =
+            Daemon.class.getResource("/io/epmesh/addon/relay/RelayAddon.class") != null;
+
     private final Configuration configuration;
     private final Optional<MeshKey> key;
     private final SavedChoices choices;
     private final Lifetime lifetime;
     private final Core core;
     private final NodeTls tls = new NodeTls();
-    private final RelayAddon relay;
+    private final RelayHooks relay;
     private final PeerDns dns;
     private final Deque<AutoCloseable> servers = new ArrayDeque<>();
     private volatile boolean isSignalled;
@@ -92,20 +93,19 @@ public final class Daemon implements Core.Hooks {
         choices = new SavedChoices(configuration.dataDir());
         lifetime = new Lifetime(configuration.epmd().stopsOnKill(), deadlines);
         Consumer<Throwable> onBug = lifetime::stopForBug;
-        TunnelKey tunnelKey = TunnelKey.of(key);
         RegistryParts registry = RegistryParts.of(configuration, tls::client, onBug, deadlines);
         key.ifPresent(registry.network()::describeKey);
         registry.network().onNewKey(this::followKey);
         LookupParts lookups = LookupParts.of(registry);
         Replication replication = registry.replication();
-        relay = new RelayAddon(registry, lookups.resolver(), tunnelKey);
+        relay = HAS_RELAY ? AddOns.relay(registry, lookups, key) : new RelayHooks() {};
         dns = new PeerDns(configuration, replication, lookups.aliases(), onBug);
         replication.onPublished((_, _) -> dns.changed());
         lookups.resolver().resolvedHosts().readFrom(dns::resolved, dns::resolveAgain);
         Operator operator =
                 checked.operator().orElseGet(() -> ownOperator(configuration.dataDir()));
         core = new Core(registry, lookups, operator, this, lifetime);
-        AccessReview review = new AccessReview(lookups.peers(), core.sessions, relay.cables());
+        AccessReview review = new AccessReview(lookups.peers(), core.sessions, relay);
         replication.onPublished((_, _) -> review.published(replication.table()));
     }
 
@@ -128,10 +128,12 @@ public final class Daemon implements Core.Hooks {
             }
             epmd = listening.get();
             servers.push(epmd);
-            relay.cables().attach(name -> epmd.connectionOf(name).join());
+            relay.attach(epmd);
             dns.start(epmd.port());
-            Monitoring monitoring = new PeerMonitoring(core, epmd, dns, relay.statistics());
-            http = HttpPorts.start(core, relay.rules(), monitoring);
+            http =
+                    HAS_RELAY
+                            ? AddOns.http(core, epmd, dns, relay)
+                            : new HttpPorts(Optional.empty(), Optional.empty());
             servers.push(http);
         } catch (IOException cannotListen) {
             LOG.log(Level.ERROR, cannotListen.getMessage());
@@ -165,7 +167,7 @@ public final class Daemon implements Core.Hooks {
                 Integer.toString(ports.epmd()),
                 PeerNetwork.gossipSummary(configuration),
                 ports.http().map(Addresses::text).orElse("off"),
-                relay.cables().address().map(Addresses::text).orElse("off"),
+                relay.address().map(Addresses::text).orElse("off"),
                 core.registry.replication().identity().peer());
     }
 
@@ -175,8 +177,8 @@ public final class Daemon implements Core.Hooks {
     }
 
     @Override
-    public EpmdDirectory.RelayPorts relayPorts() {
-        return relay.cables();
+    public Directory directory(EpmdDirectory plain) {
+        return relay.directory(plain);
     }
 
     @Override

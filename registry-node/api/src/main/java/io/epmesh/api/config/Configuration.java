@@ -157,6 +157,11 @@ public record Configuration(
     /// @param cablePorts the ports at which other hosts reach this host's nodes
     public record Relay(
             RelayMode mode, Optional<MeshHost> meshHost, int port, PortRange cablePorts) {
+        /// {@return the names of the mesh host; none if there is none}
+        public List<String> meshHosts() {
+            return meshHost.map(MeshHost::names).orElse(List.of());
+        }
+
         public boolean isOn() {
             return mode != RelayMode.OFF || meshHost.isPresent();
         }

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /// Another process' listening sockets, shared with this one, so that a port can change hands
 /// without any client being refused. For the thread that starts the peer.
@@ -91,12 +90,12 @@ final class CopiedSockets {
         long end = System.nanoTime() + deadlines.of("takeover", DRAIN_TIMEOUT).toNanos();
         try {
             while (process.signal(ForeignProcess.SIGSTOP)) {
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                Thread.sleep(PAUSE_MILLIS);
                 if (!hasWaitingClient() || System.nanoTime() - end > 0) {
                     return;
                 }
                 boolean _ = process.signal(ForeignProcess.SIGCONT);
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                Thread.sleep(PAUSE_MILLIS);
             }
         } catch (InterruptedException e) {
             discard();
@@ -113,7 +112,7 @@ final class CopiedSockets {
             boolean signalled = process.signal(ForeignProcess.SIGKILL);
             boolean ended = SocketHolders.descriptors(holder).isEmpty();
             for (int i = 0; signalled && !ended && i < MAX_EXIT_POLLS; i++) {
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                Thread.sleep(PAUSE_MILLIS);
                 ended = SocketHolders.descriptors(holder).isEmpty();
             }
             return signalled || ended;

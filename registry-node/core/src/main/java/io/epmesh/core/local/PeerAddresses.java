@@ -4,6 +4,7 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameTable;
 import java.net.InetAddress;
 import java.util.Optional;
@@ -64,6 +65,28 @@ public final class PeerAddresses {
                         .filter(it -> listed.filter(it.getClass()::isInstance).isPresent())
                         .map(it -> OwnAddresses.sourceTo(it).filter(source -> !source.equals(it)))
                         .anyMatch(source -> source.isPresent() && !source.equals(usual));
+    }
+
+    /// Whether a node has registered from a container, at a peer whose relay leads there.
+    public static boolean isBehindRelay(String registeredAddress, PeerDescription owner) {
+        return owner.relayPort() != 0
+                && Addresses.parse(registeredAddress)
+                        .filter(it -> !of(owner).contains(it))
+                        .isPresent();
+    }
+
+    /// The address at which other peers connect to a node. An address in the node's name is used
+    /// only if its host really has that address. Otherwise any user could make the peers connect
+    /// anywhere by choosing a node name.
+    public static String addressForPeers(PublishedNode node, PeerDescription owner) {
+        return namedHostAddress(node, owner)
+                .map(InetAddress::getHostAddress)
+                .orElseGet(() -> node.registeredAddress(owner));
+    }
+
+    public static Optional<InetAddress> namedHostAddress(
+            PublishedNode node, PeerDescription owner) {
+        return node.namedAddress().filter(it -> of(owner).contains(it));
     }
 
     /// The addresses of one peer's host.

@@ -1,6 +1,7 @@
 package io.epmesh.core.lookup;
 
 import io.epmesh.base.network.Addresses;
+import io.epmesh.core.local.PeerAddresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
@@ -54,7 +55,7 @@ public final class HostLocator {
 
     private static boolean isBehindRelay(HostNodes.Location place, NameTable table) {
         return table.description(place.owner())
-                .filter(owner -> TargetLocator.isBehindRelay(place.address(), owner))
+                .filter(owner -> PeerAddresses.isBehindRelay(place.address(), owner))
                 .isPresent();
     }
 

@@ -1,7 +1,6 @@
 package io.epmesh.core.lookup;
 
 import io.epmesh.epmd.protocol.PortInfo;
-import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 
 /// Where a lookup of a node leads.
@@ -12,13 +11,6 @@ public sealed interface Resolution {
     /// The client connects to the address to which it sent the lookup, because EPMD's reply for a
     /// short name carries a port but no address.
     record SameHost(PortInfo info) implements Resolution {}
-
-    /// The client connects to a listener of this peer's relay, which the caller opens.
-    ///
-    /// @param node the target's name in cables and cuts
-    /// @param place where the relay reaches the target
-    /// @param info the EPMD answer, once its port is replaced by the listener's
-    record ViaRelay(FullName node, Target place, PortInfo info) implements Resolution {}
 
     /// There is no such node, or the client cannot use it or may not know it.
     record Unknown() implements Resolution {}

@@ -38,7 +38,7 @@ public final class ResolvedHosts {
     }
 
     /// The address that callers on this host dial for a node; see [NodeEntry#addressFor].
-    String addressOf(NodeEntry entry) {
+    public String addressOf(NodeEntry entry) {
         if (entry.otherAddresses().isEmpty()) {
             return entry.address();
         }

@@ -4,8 +4,8 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
-/// The address at which a node's epmesh client accepts resumable connections
-/// ([streams][ConnectMode]). Immutable.
+/// The address at which a node's epmesh client accepts resumable connections. The core only carries
+/// it from the registration to the relay. Immutable.
 ///
 /// @param ticket the secret with which the peer authenticates to the client: 32 hexadecimal digits
 public record StreamPort(InetSocketAddress address, String ticket) {

@@ -18,22 +18,22 @@ import java.util.function.Predicate;
 /// @param aliases the host without an epmd that a loopback address stands for
 /// @param isOwn whether an address belongs to this host. It takes system calls, so test it last
 /// @param hasPathTo whether this host has a network path to an address. It takes system calls too
-/// @param isMember whether a client on another host may look up full names
+/// @param mayReadMesh whether a client on another host may look up full names
 public record ThisHost(
         NameLookup.Own entries,
         Function<String, Optional<PublishedNode>> nodes,
         Function<InetAddress, Optional<String>> aliases,
         Predicate<InetAddress> isOwn,
         Predicate<InetAddress> hasPathTo,
-        Predicate<InetAddress> isMember) {
+        Predicate<InetAddress> mayReadMesh) {
     public static ThisHost of(
-            LocalNodes nodes, HostAliases aliases, Predicate<InetAddress> isMember) {
+            LocalNodes nodes, HostAliases aliases, Predicate<InetAddress> mayReadMesh) {
         return new ThisHost(
                 nodes::entry,
                 nodes::find,
                 aliases::hostAt,
                 OwnAddresses::contains,
                 OwnAddresses::hasRouteTo,
-                isMember);
+                mayReadMesh);
     }
 }

@@ -1,6 +1,6 @@
 package io.epmesh.core.mesh;
 
-import io.epmesh.core.lookup.TargetLocator;
+import io.epmesh.core.local.PeerAddresses;
 import io.epmesh.core.mesh.OrphanCheckResults.Probe;
 import io.epmesh.epmd.handshake.DistributionHandshake;
 import io.epmesh.epmd.handshake.HandshakeResult;
@@ -238,7 +238,7 @@ public final class OrphanVerification {
     /// reach.
     private static String address(PublishedNode node, PeerDescription owner) {
         return node.address().isPresent()
-                ? TargetLocator.addressForPeers(node, owner)
+                ? PeerAddresses.addressForPeers(node, owner)
                 : owner.advertise().getFirst();
     }
 

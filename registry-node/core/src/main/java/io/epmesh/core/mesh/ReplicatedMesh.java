@@ -8,8 +8,6 @@ import io.epmesh.api.report.Status;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.system.SystemResolver;
-import io.epmesh.core.lookup.Lookup;
-import io.epmesh.core.lookup.Resolution;
 import io.epmesh.core.lookup.Resolver;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
@@ -187,10 +185,7 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public Optional<NodeEntry> lookup(String node) {
-        return resolver.resolve(new Lookup.Entry(node), table())
-                        instanceof Resolution.Direct(NodeEntry entry)
-                ? Optional.of(entry)
-                : Optional.empty();
+        return resolver.entry(node, table());
     }
 
     @Override

@@ -6,14 +6,19 @@ import java.net.InetSocketAddress;
 /// What the relay adds to the sessions of a peer. Called on their event loop.
 public interface SessionHooks {
     /// Adds the handlers of further calls. Called once, at the first session.
-    void addHandlers(Handlers handlers);
+    default void addHandlers(Handlers handlers) {}
 
     /// {@return further feature bits for a client's welcome}
-    long features(Session session);
+    default long features(Session session) {
+        return 0;
+    }
 
     /// Reports that a node with a stream port has registered.
     ///
     /// @param distribution where the node is listed
     /// @return runs when the registration ends
-    Runnable registered(String node, InetSocketAddress distribution, StreamPort streamPort);
+    default Runnable registered(
+            String node, InetSocketAddress distribution, StreamPort streamPort) {
+        return () -> {};
+    }
 }

@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -184,14 +183,6 @@ class EpmdDirectoryTest {
         return new EpmdDirectory(
                 resolver,
                 FakeMesh.following(mesh),
-                (_, _) -> {
-                    throw new AssertionError("there is no relay");
-                },
-                new UnmappedNodes(
-                        UnmappedNodes.EPMD_TIMEOUT,
-                        _ -> true,
-                        _ -> false,
-                        (_, _) -> new CompletableFuture<>()),
                 new NameWaits(nodes, _ -> {}, _ -> Duration.ZERO),
                 () -> heard.add("stop"));
     }

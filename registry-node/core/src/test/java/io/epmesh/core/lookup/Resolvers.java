@@ -1,9 +1,7 @@
 package io.epmesh.core.lookup;
 
 import io.epmesh.api.config.Configuration;
-import io.epmesh.api.config.RelayMode;
 import io.epmesh.api.config.StaticPort;
-import io.epmesh.base.network.PortRange;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameLookup;
@@ -17,18 +15,14 @@ public final class Resolvers {
 
     /// {@return the resolver of h1, without a relay}
     public static Resolver withoutRelay(List<StaticPort> rules, ThisHost host) {
-        return new Resolver(
-                () -> "h1",
-                rules,
-                new Configuration.Relay(RelayMode.OFF, Optional.empty(), 0, PortRange.ANY),
-                host);
+        return new Resolver(() -> "h1", rules, List.of(), host);
     }
 
     public static Resolver of(Configuration configuration, ThisHost host) {
         return new Resolver(
                 () -> configuration.host().names().getFirst(),
                 configuration.staticPorts(),
-                configuration.relay(),
+                configuration.relay().meshHosts(),
                 host);
     }
 

@@ -6,9 +6,6 @@ import io.epmesh.api.report.Staleness;
 import io.epmesh.api.report.Status;
 import io.epmesh.base.network.RoundTrip;
 import io.epmesh.core.local.LocalNodes;
-import io.epmesh.core.lookup.StreamPort;
-import io.epmesh.core.session.Handlers;
-import io.epmesh.core.session.Session;
 import io.epmesh.core.session.SessionHooks;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.MappingGrowth;
@@ -33,7 +30,6 @@ import io.epmesh.names.table.MeshTotals;
 import io.epmesh.names.table.NameCounts;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.names.watch.NameHistory;
-import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -132,21 +128,7 @@ public class FakeMesh implements Mesh {
 
     /// {@return hooks that add nothing to a session}
     public SessionHooks hooks() {
-        return new SessionHooks() {
-            @Override
-            public void addHandlers(Handlers handlers) {}
-
-            @Override
-            public long features(Session session) {
-                return 0;
-            }
-
-            @Override
-            public Runnable registered(
-                    String node, InetSocketAddress distribution, StreamPort streamPort) {
-                return () -> {};
-            }
-        };
+        return new SessionHooks() {};
     }
 
     @Override

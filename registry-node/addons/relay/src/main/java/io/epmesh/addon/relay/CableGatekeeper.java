@@ -4,8 +4,6 @@ import io.epmesh.addon.relay.api.Gatekeeper;
 import io.epmesh.addon.relay.proxy.RelayLimits;
 import io.epmesh.base.system.ClientProcess;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.core.lookup.Lookup;
-import io.epmesh.core.lookup.Resolution;
 import io.epmesh.core.lookup.Resolver;
 import io.epmesh.epmd.nodes.RegistrationHolder.Connection;
 import io.epmesh.epmd.protocol.NodeName;
@@ -102,11 +100,7 @@ final class CableGatekeeper implements Gatekeeper, AutoCloseable {
 
     private boolean isNamedByOperator(FullName node, int port) {
         NameTable now = table.get();
-        Stream<NodeEntry> winner =
-                resolver.resolve(new Lookup.Entry(node.toString()), now)
-                                instanceof Resolution.Direct(NodeEntry entry)
-                        ? Stream.of(entry)
-                        : Stream.empty();
+        Stream<NodeEntry> winner = resolver.entry(node.toString(), now).stream();
         return Stream.concat(winner, now.mappingsHere(node.name()).stream())
                 .filter(entry -> entry.port() == port)
                 .anyMatch(entry ->

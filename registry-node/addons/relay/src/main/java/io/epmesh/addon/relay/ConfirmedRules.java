@@ -14,7 +14,6 @@ import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
 import io.epmesh.addon.relay.rules.Sides;
 import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.threads.Deadlines;
-import io.epmesh.core.lookup.TargetLocator;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.UnavailableException;
 import io.epmesh.gossip.WriteOutcome;

@@ -4,7 +4,6 @@ import io.epmesh.addon.relay.api.SourceFinder;
 import io.epmesh.base.system.ClientProcess;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.core.local.PeerAddresses;
-import io.epmesh.core.lookup.TargetLocator;
 import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameTable;
 import java.net.InetAddress;

@@ -1,8 +1,7 @@
 package io.epmesh.addon.relay;
 
+import io.epmesh.addon.relay.proxy.Target;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.core.lookup.Resolution;
-import io.epmesh.core.lookup.Target;
 import io.epmesh.names.FullName;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -47,11 +46,11 @@ record LoopbackGuard(List<String> meshHosts) {
     }
 
     /// Applies [#fromOutside(FullName, Target.Direct)] if this relay dials the node itself.
-    Resolution fromOutside(Resolution found) {
-        return found instanceof Resolution.ViaRelay(var node, Target.Direct place, var info)
+    Route fromOutside(Route found) {
+        return found instanceof Route.ViaRelay(var node, Target.Direct place, var info)
                 ? fromOutside(node, place)
-                        .<Resolution>map(it -> new Resolution.ViaRelay(node, it, info))
-                        .orElseGet(Resolution.Unknown::new)
+                        .<Route>map(it -> new Route.ViaRelay(node, it, info))
+                        .orElse(Route.UNKNOWN)
                 : found;
     }
 

@@ -14,20 +14,17 @@ import io.epmesh.addon.relay.proxy.ListenerSpec;
 import io.epmesh.addon.relay.proxy.OpenResult;
 import io.epmesh.addon.relay.proxy.Relay;
 import io.epmesh.addon.relay.proxy.RelayLimits;
+import io.epmesh.addon.relay.proxy.Target;
 import io.epmesh.addon.relay.proxy.TunnelSettings;
 import io.epmesh.api.config.Allowed;
 import io.epmesh.api.config.Configuration;
-import io.epmesh.api.config.MeshHost;
 import io.epmesh.api.config.RelayMode;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.PortRange;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.core.epmd.EpmdDirectory;
-import io.epmesh.core.lookup.Lookup;
 import io.epmesh.core.lookup.Resolution;
 import io.epmesh.core.lookup.Resolver;
 import io.epmesh.core.lookup.StreamPort;
-import io.epmesh.core.lookup.Target;
 import io.epmesh.epmd.nodes.RegistrationHolder.Connection;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.names.FullName;
@@ -52,12 +49,12 @@ import java.util.function.Supplier;
 /// Some features need a relay even if it is configured off: connections to nodes on hosts without
 /// an epmd, connections for clients of a forwarded port, and listing the cables of other relays.
 /// For these, a relay without a tunnel port starts on first use.
-public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable {
+public final class PeerRelay implements AutoCloseable {
     private static final Logger LOG = System.getLogger(PeerRelay.class.getName());
 
     private final Configuration configuration;
     private final TunnelKey key;
-    private final Resolver resolver;
+    private final RelayResolver resolver;
     private final Supplier<NameTable> table;
     private final SourceFinder sources;
     private final RelayLimits limits;
@@ -82,7 +79,7 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
             RelayLimits limits) {
         this.configuration = configuration;
         this.key = key;
-        this.resolver = resolver;
+        this.resolver = new RelayResolver(resolver, configuration.relay());
         this.table = table;
         this.sources = sources;
         this.limits = limits;
@@ -90,9 +87,7 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
                 configuration.epmd().lookups().equals(Allowed.LOCAL)
                         && configuration.epmd().registrations().equals(Allowed.LOCAL);
         this.gatekeeper = new CableGatekeeper(resolver, table, isLocalOnly);
-        this.guard =
-                new LoopbackGuard(
-                        configuration.relay().meshHost().map(MeshHost::names).orElse(List.of()));
+        this.guard = new LoopbackGuard(configuration.relay().meshHosts());
     }
 
     /// Opens the tunnel port if the relay is configured on. Call it before any other method.
@@ -127,8 +122,15 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
                 .map(it -> withStreamPort(it, node));
     }
 
-    private Resolution resolve(Lookup lookup, InetAddress caller) {
-        Resolution found = resolver.resolve(lookup, table.get());
+    RelayResolver resolver() {
+        return resolver;
+    }
+
+    private Route resolve(String node, boolean byLocalNode, InetAddress caller) {
+        Route found =
+                byLocalNode
+                        ? resolver.connect(node, table.get())
+                        : resolver.forward(node, table.get());
         return OwnAddresses.contains(caller) ? found : guard.fromOutside(found);
     }
 
@@ -168,13 +170,13 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
         return policy.between(source.orElseGet(this::unknownSource), target, Policy.Span.WHOLE);
     }
 
-    private Target withStreamPort(Resolution.ViaRelay target) {
+    private Target withStreamPort(Route.ViaRelay target) {
         return target.place() instanceof Target.Direct near
                 ? withStreamPort(near, target.node())
                 : target.place();
     }
 
-    private StreamEligibility eligibility(Resolution.ViaRelay target) {
+    private StreamEligibility eligibility(Route.ViaRelay target) {
         return new StreamEligibility(target.node(), withStreamPort(target), table.get());
     }
 
@@ -196,7 +198,7 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
     }
 
     /// {@return the endpoint of a node such as `x@localhost` that runs on the client's own host or
-    /// container} See [Resolver#onLoopbackOf].
+    /// container} See [RelayResolver#onLoopbackOf].
     public Optional<Endpoint> onLoopbackOf(InetAddress client, FullName node) {
         String address =
                 Addresses.parse(node.host()).orElse(Addresses.LOOPBACK_V4).getHostAddress();
@@ -229,12 +231,11 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
     /// @throws IllegalArgumentException if `node` is not a valid name
     public CompletionStage<Optional<Endpoint>> endpoint(
             String node, Optional<String> source, InetAddress loopback) {
-        return switch (resolver.resolve(new Lookup.Connect(node), table.get())) {
-            case Resolution.ViaRelay via -> endpoint(via, source, loopback);
-            case Resolution.Direct(NodeEntry entry) ->
+        return switch (resolver.connect(node, table.get())) {
+            case Route.ViaRelay via -> endpoint(via, source, loopback);
+            case Route.Plain(Resolution.Direct(NodeEntry entry)) ->
                     CompletableFuture.completedFuture(fromThisHost(entry));
-            case Resolution.SameHost _, Resolution.Unknown _ ->
-                    CompletableFuture.completedFuture(Optional.empty());
+            case Route.Plain _ -> CompletableFuture.completedFuture(Optional.empty());
         };
     }
 
@@ -244,7 +245,7 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
     }
 
     private CompletionStage<Optional<Endpoint>> endpoint(
-            Resolution.ViaRelay target, Optional<String> source, InetAddress loopback) {
+            Route.ViaRelay target, Optional<String> source, InetAddress loopback) {
         StreamEligibility eligibility = eligibility(target);
         Optional<NotResumableReason> obstacle = eligibility.obstacle();
         Endpoint.Outage outage =
@@ -255,12 +256,13 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
                         port.map(it -> new Endpoint(address, it, obstacle.isEmpty(), outage)));
     }
 
-    @Override
-    public CompletionStage<Optional<Integer>> open(
-            Resolution.ViaRelay target, InetAddress listenOn) {
+    /// Opens a listener that leads to a node, for a client whose name is not known yet.
+    ///
+    /// @return its port; empty if none can be opened, which is logged
+    CompletionStage<Optional<Integer>> open(Route.ViaRelay target, InetAddress listenOn) {
         // Other hosts can connect to a listener that is not on loopback, whoever has asked for it.
         return (listenOn.isLoopbackAddress() ? target : guard.fromOutside(target))
-                        instanceof Resolution.ViaRelay allowed
+                        instanceof Route.ViaRelay allowed
                 ? open(
                         allowed,
                         listenOn,
@@ -270,7 +272,7 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
     }
 
     private CompletionStage<Optional<Integer>> open(
-            Resolution.ViaRelay target,
+            Route.ViaRelay target,
             InetAddress listenOn,
             Optional<String> source,
             NotResumableReason obstacle) {
@@ -307,7 +309,7 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
     /// @throws IllegalArgumentException if `node` is not a valid name
     public CompletionStage<Optional<Endpoint>> listenFor(
             InetAddress container, InetAddress listenOn, String node, Optional<String> source) {
-        if (!(resolve(new Lookup.Forward(node), container) instanceof Resolution.ViaRelay target)) {
+        if (!(resolve(node, false, container) instanceof Route.ViaRelay target)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         // Without a source, the relay waits for the handshake before it dials the target. So the
@@ -347,11 +349,7 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
     /// @param node the target: a full name, or a short name of this host
     /// @param byLocalNode whether the client is verified to be a node of this host. The target is
     ///   then resolved as in [PeerRelay#endpoint]
-    public record CableRequest(String node, ConnectMode purpose, boolean byLocalNode) {
-        private Lookup lookup() {
-            return byLocalNode ? new Lookup.Connect(node) : new Lookup.Forward(node);
-        }
-    }
+    public record CableRequest(String node, ConnectMode purpose, boolean byLocalNode) {}
 
     /// What [#forward] did with a connection.
     public enum Forwarding {
@@ -375,8 +373,8 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
             Runnable detach,
             Function<Handover.Outcome, byte[]> reply) {
         InetAddress client = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-        return switch (resolve(wanted.lookup(), client)) {
-            case Resolution.ViaRelay target -> {
+        return switch (resolve(wanted.node(), wanted.byLocalNode(), client)) {
+            case Route.ViaRelay target -> {
                 // After a restart of this peer, a node may resume before it registers again.
                 Optional<StreamPort> known = streamPorts.ofClient(source, client);
                 // The constructor validates the names, so it runs before the detach, while the
@@ -412,8 +410,8 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
                 }
                 yield Forwarding.TAKEN;
             }
-            case Resolution.Direct _, Resolution.SameHost _ -> Forwarding.NO_ADDRESS;
-            case Resolution.Unknown _ -> Forwarding.NO_SUCH_NODE;
+            case Route.Plain(Resolution.Unknown _) -> Forwarding.NO_SUCH_NODE;
+            case Route.Plain _ -> Forwarding.NO_ADDRESS;
         };
     }
 

@@ -6,34 +6,47 @@ import io.epmesh.addon.relay.proxy.RelayLimits;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.RoundTrip;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.core.LookupParts;
 import io.epmesh.core.RegistryParts;
-import io.epmesh.core.lookup.Resolver;
+import io.epmesh.core.RelayHooks;
+import io.epmesh.core.epmd.EpmdDirectory;
+import io.epmesh.core.local.PeerAddresses;
 import io.epmesh.core.mesh.Replication;
 import io.epmesh.core.session.SessionHooks;
 import io.epmesh.core.session.StoppingNodes;
+import io.epmesh.epmd.EpmdServer;
+import io.epmesh.epmd.requests.Directory;
 import io.epmesh.gossip.RoundTrips;
 import io.epmesh.gossip.status.Reach;
+import io.epmesh.gossip.transport.MeshKey;
 import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.Set;
 
 /// The add-on that relays connections between nodes (cables), and applies the rules that cut them.
-public final class RelayAddon {
+public final class RelayAddon implements RelayHooks {
     /// systemd and sysvinit create this file when a shutdown begins.
     private static final Path SHUTDOWN_MARKER = Path.of("/run/nologin");
 
     private final RegistryParts registry;
+    private final PeerAddresses peers;
     private final ConnectionSources sources;
     private final PeerRelay relay;
     private final MeshRules meshRules;
     private final Rules rules;
 
     /// Builds the parts. No port is opened yet.
-    public RelayAddon(RegistryParts registry, Resolver resolver, TunnelKey key) {
+    public RelayAddon(RegistryParts registry, LookupParts lookups, Optional<MeshKey> meshKey)
+            throws IOException {
+        TunnelKey key = TunnelKey.of(meshKey);
+        this.peers = lookups.peers();
         this.registry = registry;
         Configuration configuration = registry.configuration();
         Replication replication = registry.replication();
@@ -47,7 +60,7 @@ public final class RelayAddon {
                 new PeerRelay(
                         configuration,
                         key,
-                        resolver,
+                        lookups.resolver(),
                         replication::table,
                         sources,
                         RelayLimits.of(registry.deadlines()).following(this::roundTripTo));
@@ -80,8 +93,30 @@ public final class RelayAddon {
                 .orElse(RoundTrip.FAST);
     }
 
-    public PeerRelay cables() {
-        return relay;
+    @Override
+    public Directory directory(EpmdDirectory plain) {
+        UnmappedNodes unmapped =
+                new UnmappedNodes(
+                        registry.deadlines().of(UnmappedNodes.EPMD_TIMEOUT),
+                        it -> peers.contains(it) || OwnAddresses.contains(it),
+                        registry.configuration().epmd()::mayProbe,
+                        registry.handshake()::ask);
+        return new RelayDirectory(plain, relay.resolver(), relay, unmapped);
+    }
+
+    @Override
+    public void attach(EpmdServer epmd) {
+        relay.attach(name -> epmd.connectionOf(name).join());
+    }
+
+    @Override
+    public Optional<InetSocketAddress> address() {
+        return relay.address();
+    }
+
+    @Override
+    public void resetCablesOf(Set<InetAddress> hosts) {
+        relay.resetTunnels(hosts);
     }
 
     public Rules rules() {
@@ -92,11 +127,12 @@ public final class RelayAddon {
         return meshRules;
     }
 
+    @Override
     public SessionHooks sessions() {
         return new RelaySessions(relay, rules);
     }
 
-    /// Opens the tunnel port, if the relay is on, and adds it to the peer's description.
+    @Override
     public void start() throws IOException {
         relay.start();
         meshRules.attach(relay.control());
@@ -107,8 +143,7 @@ public final class RelayAddon {
                                         it -> it.toBuilder().relayPort(tunnel.getPort()).build()));
     }
 
-    /// Waits, for a few seconds at most, until the nodes that shut down together with this peer
-    /// have closed their resumable connections. Must not be called on an event loop.
+    @Override
     public void drain(StoppingNodes nodes) {
         if (Files.exists(SHUTDOWN_MARKER)) {
             nodes.announceShutdown();
@@ -126,11 +161,12 @@ public final class RelayAddon {
         }
     }
 
-    /// Resets all cables, and makes no new ones.
+    @Override
     public void disconnect() {
         relay.close();
     }
 
+    @Override
     public void close() {
         sources.close();
         meshRules.close();

@@ -5,7 +5,6 @@ import io.epmesh.addon.relay.api.CableListing;
 import io.epmesh.addon.relay.api.CableView;
 import io.epmesh.addon.relay.api.Gatekeeper;
 import io.epmesh.addon.relay.api.Policy;
-import io.epmesh.core.lookup.TargetLocator;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.table.NameTable;
 import java.util.ArrayList;

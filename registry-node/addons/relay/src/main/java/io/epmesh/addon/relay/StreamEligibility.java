@@ -3,7 +3,7 @@ package io.epmesh.addon.relay;
 import io.epmesh.addon.relay.api.Endpoint;
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.addon.relay.api.Treatment;
-import io.epmesh.core.lookup.Target;
+import io.epmesh.addon.relay.proxy.Target;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;

@@ -1,9 +1,9 @@
 package io.epmesh.addon.relay;
 
+import io.epmesh.addon.relay.proxy.Target;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.core.lookup.StreamPort;
-import io.epmesh.core.lookup.Target;
 import io.epmesh.names.FullName;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,9 @@
-package io.epmesh.core.lookup;
+package io.epmesh.addon.relay;
 
+import io.epmesh.addon.relay.proxy.Target;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.core.local.PeerAddresses;
+import io.epmesh.core.lookup.ResolvedHosts;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
@@ -23,7 +25,7 @@ import java.util.stream.Stream;
 /// Finds how a relay reaches a node: on this host at its own addresses, on another host through the
 /// relay there. It dials the node itself if there is no such relay, or if the node's name asks for
 /// another network. Thread-safe.
-public final class TargetLocator {
+final class TargetLocator {
 
     private final Function<String, Optional<PublishedNode>> nodes;
 
@@ -68,11 +70,11 @@ public final class TargetLocator {
         // A node in a container is reached through the tunnel even while its peer is down, because
         // on this host the same address may belong to a different container.
         boolean usesTunnel =
-                isBehindRelay(node.registeredAddress(owner), owner)
+                PeerAddresses.isBehindRelay(node.registeredAddress(owner), owner)
                         || (entry.state() == NodeEntry.State.UP && !namesOtherNetwork(node, owner));
         String direct =
                 node.hasOwnAddress()
-                        ? addressForPeers(node, owner)
+                        ? PeerAddresses.addressForPeers(node, owner)
                         : resolvedHosts.addressOf(entry);
         return tunnel(owner)
                 .filter(_ -> usesTunnel)
@@ -80,32 +82,10 @@ public final class TargetLocator {
                 .or(() -> address(direct, node.port()).map(TargetLocator::near));
     }
 
-    /// Whether a node has registered from a container, at a peer whose relay leads there.
-    static boolean isBehindRelay(String registeredAddress, PeerDescription owner) {
-        return owner.relayPort() != 0
-                && Addresses.parse(registeredAddress)
-                        .filter(it -> !PeerAddresses.of(owner).contains(it))
-                        .isPresent();
-    }
-
     /// Whether the node is named by an address of its host at which the tunnel does not listen.
     private static boolean namesOtherNetwork(PublishedNode node, PeerDescription owner) {
-        Optional<InetAddress> named = namedHostAddress(node, owner);
+        Optional<InetAddress> named = PeerAddresses.namedHostAddress(node, owner);
         return named.isPresent() && !named.equals(Addresses.parse(owner.gossipHost()));
-    }
-
-    /// The address at which other peers connect to a node. An address in the node's name is used
-    /// only if its host really has that address. Otherwise any user could make the peers connect
-    /// anywhere by choosing a node name.
-    public static String addressForPeers(PublishedNode node, PeerDescription owner) {
-        return namedHostAddress(node, owner)
-                .map(InetAddress::getHostAddress)
-                .orElseGet(() -> node.registeredAddress(owner));
-    }
-
-    private static Optional<InetAddress> namedHostAddress(
-            PublishedNode node, PeerDescription owner) {
-        return node.namedAddress().filter(it -> PeerAddresses.of(owner).contains(it));
     }
 
     /// The addresses at which the relay reaches a registered node of this host.
@@ -156,7 +136,7 @@ public final class TargetLocator {
     }
 
     /// The tunnel ports of the other living peers.
-    public static Map<PeerId, InetSocketAddress> tunnels(NameTable now) {
+    static Map<PeerId, InetSocketAddress> tunnels(NameTable now) {
         Map<PeerId, InetSocketAddress> tunnels = new TreeMap<>();
         now.descriptions()
                 .forEach((peer, description) -> {

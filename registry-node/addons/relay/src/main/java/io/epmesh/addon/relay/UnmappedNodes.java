@@ -1,11 +1,10 @@
-package io.epmesh.core.epmd;
+package io.epmesh.addon.relay;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.epmesh.addon.relay.proxy.Target;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.core.lookup.HostNodes;
-import io.epmesh.core.lookup.Resolution;
-import io.epmesh.core.lookup.Target;
 import io.epmesh.epmd.client.EpmdClient;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.handshake.HandshakeResult;
@@ -39,10 +38,10 @@ import java.util.stream.Gatherers;
 /// name is not found.
 ///
 /// The search runs only if all the host's mappings lead to one address without a peer.
-public final class UnmappedNodes {
+final class UnmappedNodes {
     /// The timeout of one request to the remote epmd. Two requests and a handshake must fit into
     /// the 7 s that Erlang allows for setting up a connection.
-    public static final Duration EPMD_TIMEOUT = Duration.ofSeconds(1);
+    static final Duration EPMD_TIMEOUT = Duration.ofSeconds(1);
 
     /// The limit on concurrent searches. A search over the limit finds nothing.
     private static final int MAX_SEARCHES = 64;
@@ -106,7 +105,7 @@ public final class UnmappedNodes {
     /// @param hasPeer whether the mesh knows the nodes at an address; such an address is left alone
     /// @param mayProbe whether this peer may connect to a node, to ask who it is
     /// @param ask see [io.epmesh.epmd.handshake.DistributionHandshake#ask]
-    public UnmappedNodes(
+    UnmappedNodes(
             Duration timeout,
             Predicate<InetAddress> hasPeer,
             Predicate<PortInfo> mayProbe,
@@ -119,20 +118,19 @@ public final class UnmappedNodes {
 
     /// Looks up one node. The result always goes through the relay, because the client connects to
     /// the host's loopback alias instead of its real address.
-    public CompletionStage<Resolution> lookup(NodeName name, String hostName, NameTable table) {
+    CompletionStage<Route> lookup(NodeName name, String hostName, NameTable table) {
         Optional<Host> host = host(hostName, table);
         Optional<FullName> node = host.flatMap(it -> it.unmapped(name, table));
-        Resolution unknown = new Resolution.Unknown();
+        Route unknown = Route.UNKNOWN;
         return node.isEmpty()
                 ? CompletableFuture.completedFuture(unknown)
                 : search(() -> locate(host.get(), name, node.get()).orElse(unknown), unknown);
     }
 
-    private Optional<Resolution> locate(Host host, NodeName name, FullName node) {
+    private Optional<Route> locate(Host host, NodeName name, FullName node) {
         return host.port(name)
                 .filter(it -> host.hasMappedNodeIn(host.names()) || givesName(host, it, node))
-                .map(it ->
-                        new Resolution.ViaRelay(node, new Target.Direct(List.of(host.at(it))), it));
+                .map(it -> new Route.ViaRelay(node, new Target.Direct(List.of(host.at(it))), it));
     }
 
     /// Lists the nodes that [#lookup] finds; empty if there is no epmd to ask.

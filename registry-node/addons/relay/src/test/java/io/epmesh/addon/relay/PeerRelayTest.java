@@ -7,21 +7,20 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.epmesh.addon.relay.Route.ViaRelay;
 import io.epmesh.addon.relay.api.CableEntry;
 import io.epmesh.addon.relay.api.Endpoint;
 import io.epmesh.addon.relay.api.SourceFinder;
 import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.addon.relay.proxy.RelayLimits;
+import io.epmesh.addon.relay.proxy.Target;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.HostFacts;
 import io.epmesh.api.config.Sources;
 import io.epmesh.core.lookup.Lookup;
-import io.epmesh.core.lookup.Resolution;
-import io.epmesh.core.lookup.Resolution.ViaRelay;
 import io.epmesh.core.lookup.Resolver;
 import io.epmesh.core.lookup.Resolvers;
-import io.epmesh.core.lookup.Target;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.gossip.Snapshot.Phase;
@@ -65,7 +64,7 @@ class PeerRelayTest {
 
     private final MeshState mesh = new MeshState();
     private final List<PeerRelay> running = new ArrayList<>();
-    private final Map<Integer, Resolver> resolvers = new HashMap<>();
+    private final Map<Integer, RelayResolver> resolvers = new HashMap<>();
     private final List<Socket> open = new ArrayList<>();
     private ServerSocket x;
 
@@ -119,8 +118,8 @@ class PeerRelayTest {
         mesh.register(2, MeshState.verified("x@h2", x.getLocalPort()));
         start(1, Map.of(ConfigurationKey.MESH_HOST, "mesh"));
 
-        assertThat(atMeshAddress("x")).isEqualTo(new Resolution.Unknown());
-        assertThat(atMeshAddress("no node")).isEqualTo(new Resolution.Unknown());
+        assertThat(atMeshAddress("x")).isEqualTo(Route.UNKNOWN);
+        assertThat(atMeshAddress("no node")).isEqualTo(Route.UNKNOWN);
         assertThat(resolverOfH1().meshHostsAt(LOOPBACK)).isEmpty();
     }
 
@@ -179,8 +178,7 @@ class PeerRelayTest {
         mesh.phase(2, Phase.ORPHANED);
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.RELAY, "all"));
 
-        ViaRelay target =
-                (ViaRelay) resolverOfH1().resolve(new Lookup.Connect("x@h2"), mesh.table(1));
+        ViaRelay target = (ViaRelay) resolverOfH1().connect("x@h2", mesh.table(1));
         assertReached(port(h1.open(target, LOOPBACK)), LOOPBACK);
     }
 
@@ -278,7 +276,6 @@ class PeerRelayTest {
                         Resolvers.host(
                                 mesh.own(number),
                                 name -> number == 2 ? local(name) : Optional.empty()));
-        resolvers.put(number, resolver);
         PeerRelay relay =
                 new PeerRelay(
                         configuration,
@@ -287,6 +284,7 @@ class PeerRelayTest {
                         () -> mesh.table(number),
                         SourceFinder.NONE,
                         RelayLimits.of(_ -> HANG));
+        resolvers.put(number, relay.resolver());
         relay.start();
         running.add(relay);
         mesh.describe(
@@ -304,14 +302,14 @@ class PeerRelayTest {
         return relay;
     }
 
-    private Resolver resolverOfH1() {
+    private RelayResolver resolverOfH1() {
         return Objects.requireNonNull(resolvers.get(1));
     }
 
-    private Resolution atMeshAddress(String name) {
+    private Route atMeshAddress(String name) {
         return resolverOfH1()
                 .resolve(
-                        new Lookup.Epmd(new NodeName(name), Optional.empty(), LOOPBACK, MESH),
+                        new Lookup(new NodeName(name), Optional.empty(), LOOPBACK, MESH),
                         mesh.table(1));
     }
 

@@ -14,7 +14,6 @@ import io.epmesh.api.config.HostAliases;
 import io.epmesh.api.config.HostFacts;
 import io.epmesh.api.config.Sources;
 import io.epmesh.core.epmd.EpmdDirectory;
-import io.epmesh.core.epmd.UnmappedNodes;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.local.NameWaits;
 import io.epmesh.core.local.Nodes;
@@ -65,7 +64,7 @@ class RelayedLookupTest {
     private PeerRelay relay;
 
     @SuppressWarnings("NullAway.Init") // set by each test
-    private EpmdDirectory directory;
+    private RelayDirectory directory;
 
     @BeforeEach
     void register() throws IOException {
@@ -247,13 +246,15 @@ class RelayedLookupTest {
                         RelayLimits.of(_ -> HANG));
         relay.start();
         directory =
-                new EpmdDirectory(
-                        resolver,
-                        FakeMesh.following(mesh),
+                new RelayDirectory(
+                        new EpmdDirectory(
+                                resolver,
+                                FakeMesh.following(mesh),
+                                new NameWaits(nodes, _ -> {}, _ -> Duration.ZERO),
+                                () -> {}),
+                        relay.resolver(),
                         relay,
                         new UnmappedNodes(
-                                HANG, _ -> true, _ -> false, (_, _) -> new CompletableFuture<>()),
-                        new NameWaits(nodes, _ -> {}, _ -> Duration.ZERO),
-                        () -> {});
+                                HANG, _ -> true, _ -> false, (_, _) -> new CompletableFuture<>()));
     }
 }

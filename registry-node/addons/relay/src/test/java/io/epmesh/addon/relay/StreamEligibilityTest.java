@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.addon.relay.api.Endpoint.Outage;
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.addon.relay.api.Treatment;
-import io.epmesh.core.lookup.Target;
+import io.epmesh.addon.relay.proxy.Target;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;

@@ -1,12 +1,11 @@
-package io.epmesh.core.epmd;
+package io.epmesh.addon.relay;
 
 import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.addon.relay.proxy.Target;
 import io.epmesh.api.Samples;
 import io.epmesh.base.network.Addresses;
-import io.epmesh.core.lookup.Resolution;
-import io.epmesh.core.lookup.Target;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.epmd.StartResult;
 import io.epmesh.epmd.client.AliveConnection;
@@ -139,17 +138,16 @@ class UnmappedNodesTest {
         Target place =
                 new Target.Direct(
                         List.of(new InetSocketAddress(Addresses.LOOPBACK_V4, PORT.port())));
-        assertThat(lookup())
-                .isEqualTo(new Resolution.ViaRelay(FullName.parse("x@legacy"), place, PORT));
+        assertThat(lookup()).isEqualTo(new Route.ViaRelay(FullName.parse("x@legacy"), place, PORT));
         assertThat(names()).containsExactly(new NamedPort(X, PORT.port()));
     }
 
     private void assertNotFound() {
-        assertThat(lookup()).isEqualTo(new Resolution.Unknown());
+        assertThat(lookup()).isEqualTo(Route.UNKNOWN);
         assertThat(names()).isEmpty();
     }
 
-    private Resolution lookup() {
+    private Route lookup() {
         return nodes.lookup(X, "legacy", mesh.table(1)).toCompletableFuture().join();
     }
 

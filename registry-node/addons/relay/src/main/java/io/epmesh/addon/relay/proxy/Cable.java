@@ -329,15 +329,17 @@ final class Cable {
         }
         Optional<StreamEnd.Probe> node = StreamEnd.probeOf(end);
         CableState next =
-                state.after(
-                        new CableState.Close(
-                                ends().anyMatch(it -> !it.equals(end) && it.isOpen()),
-                                incoming.isStalled(),
-                                isStream,
-                                node.isPresent(),
-                                incoming.isFinished() && outgoing.isFinished(),
-                                incoming.hasBacklog(),
-                                incoming.isEnded() && outgoing.isFinished()));
+                state.after(fact ->
+                        switch (fact) {
+                            case OTHER_OPEN ->
+                                    ends().anyMatch(it -> !it.equals(end) && it.isOpen());
+                            case STALLED -> incoming.isStalled();
+                            case STREAM -> isStream;
+                            case LED_TO_NODE -> node.isPresent();
+                            case BOTH_FINISHED -> incoming.isFinished() && outgoing.isFinished();
+                            case BACKLOG -> incoming.hasBacklog();
+                            case IN_ORDER -> incoming.isEnded() && outgoing.isFinished();
+                        });
         if (next == CableState.OVER) {
             reset();
             return;

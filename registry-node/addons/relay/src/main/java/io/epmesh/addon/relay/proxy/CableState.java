@@ -1,5 +1,7 @@
 package io.epmesh.addon.relay.proxy;
 
+import java.util.function.Predicate;
+
 /// The states of a [Cable], and all transitions between them. A reset or the end of both directions
 /// leads from any state to [#OVER].
 enum CableState {
@@ -18,22 +20,22 @@ enum CableState {
     FINISHING,
     OVER;
 
-    /// What is known when one of the two sockets closes.
-    ///
-    /// @param isOtherOpen whether the cable has another socket, and that is open
-    /// @param isStalled whether a rule stalls the data from the closed socket
-    /// @param ledToNode whether the socket led to a node with a stream, and not to another relay
-    /// @param areBothFinished whether both directions have delivered their end
-    /// @param hasBacklog whether a bandwidth limit keeps back data from the closed socket
-    /// @param wasInOrder whether the socket had sent its end, and had received the other one's
-    record Close(
-            boolean isOtherOpen,
-            boolean isStalled,
-            boolean isStream,
-            boolean ledToNode,
-            boolean areBothFinished,
-            boolean hasBacklog,
-            boolean wasInOrder) {}
+    /// What may be true when one of the two sockets closes.
+    enum Close {
+        /// The cable has another socket, and that is open.
+        OTHER_OPEN,
+        /// A rule stalls the data from the closed socket.
+        STALLED,
+        STREAM,
+        /// The socket led to a node with a stream, and not to another relay.
+        LED_TO_NODE,
+        /// Both directions have delivered their end.
+        BOTH_FINISHED,
+        /// A bandwidth limit keeps back data from the closed socket.
+        BACKLOG,
+        /// The socket had sent its end, and had received the other one's.
+        IN_ORDER
+    }
 
     /// A stall blocks new connections too, as a real outage would.
     CableState afterConnectRequest(boolean isStalled) {
@@ -44,24 +46,24 @@ enum CableState {
         return this == OVER ? OVER : JOINED;
     }
 
-    CableState after(Close close) {
-        if (this == OVER || !close.isOtherOpen()) {
+    CableState after(Predicate<Close> is) {
+        if (this == OVER || !is.test(Close.OTHER_OPEN)) {
             return OVER;
         }
-        if (close.isStalled() && close.isStream() && !close.ledToNode()) {
+        if (is.test(Close.STALLED) && is.test(Close.STREAM) && !is.test(Close.LED_TO_NODE)) {
             // The tunnel to the other relay broke. A reset is invisible to the applications, and
             // the nodes resume the stream when the stall ends.
             return OVER;
         }
-        if (close.isStalled() && !close.areBothFinished()) {
+        if (is.test(Close.STALLED) && !is.test(Close.BOTH_FINISHED)) {
             return CLOSE_HIDDEN;
         }
-        if (close.ledToNode()) {
+        if (is.test(Close.LED_TO_NODE)) {
             return PROBING;
         }
-        if (!close.isStream() && close.hasBacklog()) {
+        if (!is.test(Close.STREAM) && is.test(Close.BACKLOG)) {
             return DRAINING;
         }
-        return close.wasInOrder() ? FINISHING : OVER;
+        return is.test(Close.IN_ORDER) ? FINISHING : OVER;
     }
 }

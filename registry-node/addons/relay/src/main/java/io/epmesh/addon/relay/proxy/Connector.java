@@ -5,7 +5,6 @@ import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.lookup.StreamPort;
-import io.epmesh.core.lookup.Target;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

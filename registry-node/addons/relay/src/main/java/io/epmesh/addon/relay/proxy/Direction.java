@@ -7,11 +7,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.util.concurrent.Future;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -22,19 +20,12 @@ import org.jspecify.annotations.Nullable;
 ///                   └─► queue ─► pump, when it is due ────┘
 /// ```
 ///
-/// Data is queued until the cable allows it and the receiver is connected, and while a rule (the
-/// [Effect]) delays, limits or stalls it. Once it is allowed, the sender is read only while its
+/// Data is queued until the cable allows it and the receiver is connected, and while an
+/// [Impairment] delays, limits or stalls it. Once it is allowed, the sender is read only while its
 /// data could be forwarded, so TCP slows it down. The queue of an open direction holds at most one
 /// read, and under a bandwidth limit one read more than the [Throttle] needs. Data counts towards
 /// [HeldBytes], the relay's memory, until the kernel has taken it.
 final class Direction {
-    /// The maximum number of bytes queued in a delayed direction. With 50 ms of latency, this
-    /// allows 80 MiB/s.
-    private static final long MAX_DELAYED_BYTES = 4 << 20;
-
-    /// The same under a bandwidth limit. It allows 50 MB/s with 300 ms of latency.
-    private static final long MAX_THROTTLED_BYTES = 16 << 20;
-
     /// The maximum number of bytes queued during a stall. It is larger than the one read that may
     /// still arrive after reading has been switched off.
     private static final long MAX_HELD_BYTES = 2 << 20;
@@ -75,16 +66,12 @@ final class Direction {
     private final HeldBytes held;
     private final Runnable whenFinished;
     private @Nullable Channel to; // null until the target is connected
-    private Effect effect = Effect.open();
-    private @Nullable Throttle throttle; // null without a bandwidth limit
-    private boolean wasThrottled;
+    private final Impairment impairment = new Impairment();
     private @Nullable Runnable afterBacklog;
     private boolean isStream;
-    private long maxQueuedBytes = MAX_DELAYED_BYTES;
     private final Queue<Item> queue = new ArrayDeque<>();
     private long queuedBytes;
     private long heldBytes;
-    private long lastDue;
     private @Nullable Future<?> timer;
     private Stage stage = Stage.WITHHELD;
     private CloseReason ending = CloseReason.CLOSED;
@@ -156,7 +143,7 @@ final class Direction {
     }
 
     boolean isStalled() {
-        return effect instanceof Effect.Stall;
+        return impairment.isStall();
     }
 
     /// Whether the sender ended or sent too much while stalled: the receiver never gets the rest.
@@ -199,16 +186,8 @@ final class Direction {
     }
 
     private void setEffect(Effect fresh) {
-        lastDue = now();
-        if (!fresh.bandwidth().equals(effect.bandwidth())) {
-            throttle = fresh.bandwidth().map(it -> new Throttle(it, lastDue)).orElse(null);
-        }
-        effect = fresh;
-        maxQueuedBytes = MAX_DELAYED_BYTES;
-        if (throttle != null) {
-            Duration delay = fresh.latency().plus(fresh.jitter());
-            maxQueuedBytes = Math.min(throttle.readAhead(delay), MAX_THROTTLED_BYTES);
-            wasThrottled = true;
+        impairment.change(fresh, now());
+        if (impairment.wasThrottled()) {
             // A write to a sender that has stopped fails. Its socket must then stay open, because
             // its last data may still wait there.
             from.config().setAutoClose(false);
@@ -217,7 +196,7 @@ final class Direction {
 
     /// Whether data is still on its way that a bandwidth limit may have kept back.
     boolean hasBacklog() {
-        return wasThrottled && stage != Stage.WITHHELD && heldBytes > 0;
+        return impairment.wasThrottled() && stage != Stage.WITHHELD && heldBytes > 0;
     }
 
     /// Runs `action` once, when the kernel has taken the [backlog][#hasBacklog].
@@ -237,10 +216,7 @@ final class Direction {
     /// @param bytes owned by this direction from now on
     void received(ByteBuf bytes) {
         Channel receiver = to;
-        if (receiver != null
-                && stage == Stage.FLOWING
-                && queue.isEmpty()
-                && effect instanceof Effect.Open) {
+        if (receiver != null && stage == Stage.FLOWING && queue.isEmpty() && impairment.isNone()) {
             hold(cost(bytes));
             pass(receiver, bytes);
             boolean mayGather =
@@ -311,23 +287,12 @@ final class Direction {
     }
 
     private void enqueue(Optional<ByteBuf> bytes) {
-        long now = now();
-        if (effect instanceof Effect.Slow(var latency, var jitter, _)) {
-            long random = jitter.isZero() ? 0 : nextLong(jitter.toNanos());
-            lastDue = Math.max(lastDue, now + latency.toNanos() + random);
-        } else {
-            lastDue = now;
-        }
-        queue.add(new Item(bytes, lastDue));
+        queue.add(new Item(bytes, impairment.nextDue(now())));
         pump();
     }
 
     private long now() {
         return from.eventLoop().ticker().nanoTime();
-    }
-
-    private static long nextLong(long bound) {
-        return ThreadLocalRandom.current().nextLong(bound);
     }
 
     /// Forwards the data that is due. Also called when the receiver can take more.
@@ -351,19 +316,12 @@ final class Direction {
         while (!queue.isEmpty() && takesMore(receiver)) {
             Item next = queue.element();
             ByteBuf bytes = next.bytes().orElse(null);
-            int piece = bytes == null ? 0 : bytes.readableBytes();
-            long due = next.due();
-            Throttle limit = discards ? null : throttle;
-            if (limit != null) {
-                piece = limit.piece(piece);
-                due = limit.due(piece, due, now);
-            }
-            if (due - now > 0 && effect instanceof Effect.Slow) {
-                timer = from.eventLoop().schedule(() -> pump(), due - now, TimeUnit.NANOSECONDS);
+            int size = bytes == null ? 0 : bytes.readableBytes();
+            int piece = discards ? size : impairment.piece(size);
+            long wait = impairment.admit(piece, next.due(), now, !discards);
+            if (wait > 0) {
+                timer = from.eventLoop().schedule(() -> pump(), wait, TimeUnit.NANOSECONDS);
                 break;
-            }
-            if (limit != null) {
-                limit.passed(due);
             }
             if (bytes != null) {
                 pass(receiver, dequeue(bytes, piece));
@@ -465,7 +423,9 @@ final class Direction {
 
     private boolean queueHasRoom() {
         return queuedBytes
-                < (isStream || stage == Stage.WITHHELD ? MAX_DELAYED_BYTES : maxQueuedBytes);
+                < (isStream || stage == Stage.WITHHELD
+                        ? Impairment.MAX_DELAYED_BYTES
+                        : impairment.maxQueuedBytes());
     }
 
     /// When the relay's memory is full, only a direction that holds nothing, or whose handshake is

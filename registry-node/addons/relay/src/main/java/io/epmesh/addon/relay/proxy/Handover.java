@@ -2,7 +2,6 @@ package io.epmesh.addon.relay.proxy;
 
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.core.lookup.StreamPort;
-import io.epmesh.core.lookup.Target;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

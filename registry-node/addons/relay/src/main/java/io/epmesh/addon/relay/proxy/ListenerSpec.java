@@ -3,7 +3,6 @@ package io.epmesh.addon.relay.proxy;
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.addon.relay.api.Policy;
 import io.epmesh.base.network.PortRange;
-import io.epmesh.core.lookup.Target;
 import java.net.InetAddress;
 import java.util.Optional;
 

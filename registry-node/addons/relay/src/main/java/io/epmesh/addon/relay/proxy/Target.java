@@ -1,5 +1,6 @@
-package io.epmesh.core.lookup;
+package io.epmesh.addon.relay.proxy;
 
+import io.epmesh.core.lookup.StreamPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

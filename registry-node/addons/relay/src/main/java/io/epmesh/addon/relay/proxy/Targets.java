@@ -1,6 +1,5 @@
 package io.epmesh.addon.relay.proxy;
 
-import io.epmesh.core.lookup.Target;
 import java.net.InetAddress;
 import java.util.Optional;
 

@@ -4,7 +4,6 @@ import io.epmesh.addon.relay.api.Policy;
 import io.epmesh.addon.relay.api.SourceFinder;
 import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.base.threads.Deadlines;
-import io.epmesh.core.lookup.Target;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

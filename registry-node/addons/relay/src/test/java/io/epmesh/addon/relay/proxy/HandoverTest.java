@@ -15,7 +15,6 @@ import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.threads.Deadlines;
-import io.epmesh.core.lookup.Target;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;

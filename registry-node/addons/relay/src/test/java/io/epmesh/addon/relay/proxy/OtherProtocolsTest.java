@@ -18,7 +18,6 @@ import io.epmesh.addon.relay.api.Gatekeeper.Refusal;
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.PortRange;
-import io.epmesh.core.lookup.Target;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -21,7 +21,6 @@ import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.PortRange;
 import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.threads.Deadlines;
-import io.epmesh.core.lookup.Target;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

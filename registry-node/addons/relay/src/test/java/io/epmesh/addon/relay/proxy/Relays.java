@@ -10,7 +10,6 @@ import io.epmesh.addon.relay.api.Policy;
 import io.epmesh.addon.relay.api.SourceFinder;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.PortRange;
-import io.epmesh.core.lookup.Target;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -14,7 +14,6 @@ import io.epmesh.addon.relay.api.CableView;
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.base.TestPorts;
 import io.epmesh.base.network.PortRange;
-import io.epmesh.core.lookup.Target;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -19,7 +19,6 @@ import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.RoundTrip;
 import io.epmesh.core.lookup.StreamPort;
-import io.epmesh.core.lookup.Target;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;

@@ -24,7 +24,6 @@ import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.PortRange;
-import io.epmesh.core.lookup.Target;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
