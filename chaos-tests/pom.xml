@@ -15,7 +15,7 @@
   <description>Several hosts under faults. Knows the peer by its command line, HTTP and bytes only.</description>
 
   <properties>
-    <test.tags>!timing</test.tags>
+    <test.tags>!timing &amp; !long</test.tags>
   </properties>
 
   <dependencies>
@@ -82,11 +82,11 @@
           </compilerArgs>
         </configuration>
       </plugin>
-      <!-- Failsafe runs every test of this module, with or without the tag "integration". -->
+      <!-- Failsafe runs the tests of this module with or without the tag "integration". -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <skipTests>true</skipTests>
+          <groups>pure</groups>
         </configuration>
       </plugin>
       <plugin>
@@ -95,15 +95,53 @@
           <!-- A class waits about half of its time, and each has its own hosts. -->
           <forkCount>3</forkCount>
           <runOrder>alphabetical</runOrder>
-          <systemPropertyVariables>
-            <epmesh.root>${project.basedir}/..</epmesh.root>
-          </systemPropertyVariables>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>skipped-without-root</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireProperty>
+                  <level>WARN</level>
+                  <property>user.name</property>
+                  <regex>root</regex>
+                  <regexMessage>Without root, all tests on several hosts and in containers were skipped, and those that change a file's owner. To run them: sudo bin/verify --all</regexMessage>
+                </requireProperty>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <!-- Adds the tests with the tag "long", and gives others more seeds. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <test.tags>!timing</test.tags>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <epmesh.long>true</epmesh.long>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The timing run also has the tests with the tag "timed", and lets their times decide. -->
     <profile>
       <id>timing</id>

@@ -66,7 +66,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        layer: [checks, integration, erlang, hosts, faults]
+        layer: [checks, integration, suites, namespaces, faults]
     uses: ./.github/workflows/debian.yml
     with:
       name: verify-${{ matrix.layer }}

@@ -9,8 +9,8 @@ quick integration|the Erlang client's unit tests|erlang-client (eunit):
 quick integration|peers and Erlang nodes on loopback|.MainJobTest.
 integration|real Erlang nodes|.ErlangInteropTest.
 integration|the dashboard in a browser|.DashboardTest.
-erlang|the Erlang client's Common Test, dialyzer and xref|erlang-client.dialyzer
-hosts|several hosts|.MeshNodesTest.
+suites|the Erlang client's Common Test, dialyzer and xref|erlang-client.dialyzer
+namespaces|several hosts|.MeshNodesTest.
 faults|hosts under faults|chaos.mixed"
 
 # Prints a line for each kind whose runs match the pattern $2, and whose test neither passed nor

@@ -8,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
@@ -30,7 +29,7 @@ enum Attacker {
             OutputStream out = socket.getOutputStream();
             for (byte each : TLS_START) {
                 out.write(each);
-                TimeUnit.MILLISECONDS.sleep(200);
+                Thread.sleep(200);
             }
             awaitEnd(socket);
         }
@@ -178,7 +177,7 @@ enum Attacker {
                 } catch (IOException thrownOut) {
                     // Being disconnected is expected. Reconnect after the pause.
                 }
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                Thread.sleep(PAUSE_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +100,7 @@ public final class ChurnBenchmark {
             if (i == DRAIN_SECONDS) {
                 throw new IOException("cables remain after closing all: " + table.rows().size());
             }
-            TimeUnit.SECONDS.sleep(1);
+            Thread.sleep(Duration.ofSeconds(1));
         }
         row("all closed");
         System.out.printf(

@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -104,7 +103,7 @@ public final class DnsBenchmark {
     private void memory() throws IOException, InterruptedException {
         try (NameServer off = peer(EPMD_PORT, "off");
                 NameServer on = peer(EPMD_PORT + 1, "127.0.0.1:" + PEER_PORT)) {
-            TimeUnit.SECONDS.sleep(REST.toSeconds());
+            Thread.sleep(REST);
             print(
                     "%nResident after %d s without queries: %.1f MiB, and %.1f with `dns = off`.",
                     REST.toSeconds(),

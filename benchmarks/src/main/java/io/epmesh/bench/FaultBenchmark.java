@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// Measures how fast ten peers notice that one of them is frozen or cut off, and agree when it is
@@ -61,7 +60,7 @@ public final class FaultBenchmark {
         try (Peers mesh = new Peers(new Lab(HOSTS), HOSTS, epmesh, directory, 0, List.of())) {
             var _ = mesh.start(SpareTime::await);
             for (int round = 0; round < rounds; round++) {
-                TimeUnit.NANOSECONDS.sleep(SETTLE.toNanos());
+                Thread.sleep(SETTLE);
                 mesh.freeze(host(mesh, round), frozen);
                 mesh.unplug(host(mesh, round + 3), unplugged, plugged);
                 mesh.mute(host(mesh, round + 6), muted, plugged);

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// Measures what a full mesh of Erlang nodes on two hosts costs while no application sends
@@ -98,10 +97,10 @@ public final class IdleBenchmark {
     private void measure(String program, CallingNodes mesh, List<Process> servers)
             throws IOException, InterruptedException {
         List<Process> nodes = mesh.processes();
-        TimeUnit.SECONDS.sleep(SETTLE.toSeconds());
+        Thread.sleep(SETTLE);
         double nodesBefore = clock.millisOf(nodes);
         double serversBefore = clock.millisOf(servers);
-        TimeUnit.SECONDS.sleep(WINDOW.toSeconds());
+        Thread.sleep(WINDOW);
         double percent = 100.0 / WINDOW.toMillis();
         System.out.printf(
                 Locale.ROOT,

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -169,7 +168,7 @@ public final class MeshBenchmark {
 
     private static String burst(Cluster cluster)
             throws IOException, InterruptedException, TimeoutException {
-        return cluster.start(() -> TimeUnit.NANOSECONDS.sleep(APART.toNanos())).cell();
+        return cluster.start(() -> Thread.sleep(APART)).cell();
     }
 
     private String paced(Cluster cluster)
@@ -188,9 +187,9 @@ public final class MeshBenchmark {
 
     /// Measures a cluster whose programs have just met.
     Cost cost(Cluster cluster, RestPhase phase) throws IOException, InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(phase.delay().toNanos());
+        Thread.sleep(phase.delay());
         CostMeter meter = new CostMeter(lab, cluster);
-        TimeUnit.NANOSECONDS.sleep(phase.window().toNanos());
+        Thread.sleep(phase.window());
         return meter.read();
     }
 
@@ -227,7 +226,7 @@ public final class MeshBenchmark {
                 window.multipliedBy(2),
                 figure,
                 host -> {
-                    TimeUnit.NANOSECONDS.sleep(SETTLE.toNanos());
+                    Thread.sleep(SETTLE);
                     fault.to(host);
                 });
     }
@@ -241,7 +240,7 @@ public final class MeshBenchmark {
                     System.nanoTime() - from < time.toNanos() && figure.missed() < MAX_MISSED;
                     i++) {
                 change.to(cluster.hosts().get(i % cluster.hosts().size()));
-                TimeUnit.MILLISECONDS.sleep(ThreadLocalRandom.current().nextInt(5, 40));
+                Thread.sleep(ThreadLocalRandom.current().nextInt(5, 40));
             }
         } catch (TimeoutException e) {
             System.err.println("bench: stopped making changes: " + e.getMessage());

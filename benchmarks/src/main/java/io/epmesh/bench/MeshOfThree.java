@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -115,7 +114,7 @@ final class MeshOfThree implements AutoCloseable {
             if (System.nanoTime() > deadline) {
                 throw new IOException("waited %s for %s%n%s".formatted(SETTLED, what, logs()));
             }
-            TimeUnit.MILLISECONDS.sleep(5);
+            Thread.sleep(5);
         }
     }
 

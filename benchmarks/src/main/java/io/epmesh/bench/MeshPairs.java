@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.ToDoubleFunction;
 
@@ -99,10 +98,10 @@ public final class MeshPairs {
                 Cluster theirs = newAgents()) {
             ours.start(SpareTime::await);
             theirs.start(SpareTime::await);
-            TimeUnit.NANOSECONDS.sleep(late.delay().toNanos());
+            Thread.sleep(late.delay());
             CostMeter ourMeter = new CostMeter(lab, ours);
             CostMeter theirMeter = new CostMeter(lab, theirs);
-            TimeUnit.NANOSECONDS.sleep(late.window().toNanos());
+            Thread.sleep(late.window());
             Cost peer = ourMeter.read();
             Cost agent = theirMeter.read();
             System.out.printf(

@@ -249,7 +249,7 @@ final class Peers implements Cluster {
             throws IOException, InterruptedException, TimeoutException {
         lab.dropPackets(hosts.subList(0, 5), hosts.subList(5, 10));
         lab.dropPackets(hosts.subList(5, 10), hosts.subList(0, 5));
-        TimeUnit.NANOSECONDS.sleep(time.toNanos());
+        Thread.sleep(time);
         List<LabHost.Held> held = new ArrayList<>();
         for (LabHost host : hosts) {
             held.add(host.register("n" + ++names, 40_000));
@@ -269,7 +269,7 @@ final class Peers implements Cluster {
             throws IOException, InterruptedException, TimeoutException {
         lab.dropPackets(hosts.subList(0, 4), hosts.subList(6, 10));
         lab.dropPackets(hosts.subList(6, 10), hosts.subList(0, 4));
-        TimeUnit.SECONDS.sleep(10);
+        Thread.sleep(Duration.ofSeconds(10));
         long alarms = observations.count(State.ORPHANED);
         for (int i = 0; i < count; i++) {
             name(hosts.get(i % hosts.size()), registered, ended);

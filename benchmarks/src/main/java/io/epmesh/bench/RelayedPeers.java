@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /// Two peers with relays and a key, h1 and h2, on one core of this host. A node `b` is registered
 /// with each, both at the same port. From h1, `b` is reached through one relay, and `b@h2` through
@@ -49,7 +48,7 @@ final class RelayedPeers implements AutoCloseable {
                 if (System.nanoTime() > deadline) {
                     throw new IOException("the peers did not find each other in time");
                 }
-                TimeUnit.MILLISECONDS.sleep(50);
+                Thread.sleep(50);
             }
             return both;
         } catch (IOException | InterruptedException | RuntimeException e) {

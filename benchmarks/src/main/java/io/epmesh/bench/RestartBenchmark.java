@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
@@ -108,7 +107,7 @@ public final class RestartBenchmark {
         List<Round> rounds = new ArrayList<>();
         for (int round = 0; round < restarts; round++) {
             var _ = mesh.awaitCalls();
-            TimeUnit.SECONDS.sleep(REST.toSeconds());
+            Thread.sleep(REST);
             var _ = mesh.awaitCalls();
             double nodesBefore = clock.millisOf(nodes);
             double peersBefore = clock.millisOf(List.of(staying));

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
 
 /// Whether this machine has processor time left.
 final class SpareTime {
@@ -24,7 +23,7 @@ final class SpareTime {
     static void await() throws IOException, InterruptedException {
         Ticks before = read();
         for (int look = 0; look < MAX_SAMPLES; look++) {
-            TimeUnit.MILLISECONDS.sleep(SAMPLE_MILLIS);
+            Thread.sleep(SAMPLE_MILLIS);
             Ticks now = read();
             if (now.idle() - before.idle() >= ENOUGH * (now.all() - before.all())) {
                 return;

@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /// Measures how soon a started peer answers, and how long its commands take, next to epmd and a
 /// virtual machine that does nothing. Each round measures everything once. `bin/bench starts` runs
@@ -82,7 +81,7 @@ public final class StartBenchmark {
                                     "--data-dir=" + directory.resolve("start")),
                             PEER_PORT)) {
                 peer.register(1);
-                TimeUnit.SECONDS.sleep(REST_SECONDS);
+                Thread.sleep(Duration.ofSeconds(REST_SECONDS));
                 String port = "--epmd-port=" + PEER_PORT;
                 command("epmesh names", 0, List.of(epmesh, "names", port));
                 command("epmesh lookup, unknown node", 1, List.of(epmesh, "lookup", NODE, port));
@@ -112,7 +111,7 @@ public final class StartBenchmark {
             seed.awaitAnswer();
             for (int round = 0; round < Math.min(rounds, MAX_JOINS); round++) {
                 try (NameServer peer = withKey(key, PEER_PORT)) {
-                    TimeUnit.NANOSECONDS.sleep(JOIN.toNanos());
+                    Thread.sleep(JOIN);
                     add(
                             "epmesh start with a key and join: first 10 s",
                             JOIN.toNanos(),

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// Measures how long a peer takes to join a mesh of three with a key, and what its members notice,
@@ -105,14 +105,14 @@ public final class StrangersBenchmark {
         try (BackgroundAttack _ =
                 new BackgroundAttack(scenario.kinds(), MeshOfThree.gossip(1), material)) {
             Thread looking = Thread.ofVirtual().name("watch").start(watch);
-            TimeUnit.SECONDS.sleep(REST_SECONDS);
+            Thread.sleep(Duration.ofSeconds(REST_SECONDS));
             for (int i = 0; i < joins; i++) {
                 millis[i] = join(MeshOfThree.gossip(1));
             }
             looking.interrupt();
             looking.join();
         }
-        TimeUnit.SECONDS.sleep(REST_SECONDS);
+        Thread.sleep(Duration.ofSeconds(REST_SECONDS));
         Arrays.sort(millis);
         return String.format(
                 Locale.ROOT,
@@ -161,7 +161,7 @@ public final class StrangersBenchmark {
                         longestSilence =
                                 Math.max(longestSilence, MeshOfThree.longestSilenceMillis(number));
                     }
-                    TimeUnit.MILLISECONDS.sleep(WATCH_MILLIS);
+                    Thread.sleep(WATCH_MILLIS);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

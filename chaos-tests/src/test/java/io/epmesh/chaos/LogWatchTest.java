@@ -7,11 +7,13 @@ import io.epmesh.chaos.hosts.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Log timestamps must be corrected even for small clock steps. Otherwise a host whose clock is 7 s
 /// behind appears to declare a peer dead before that peer was killed.
+@Tag("pure")
 class LogWatchTest {
     private static final long SECOND = 1_000_000;
     private static final long NOW = 100 * SECOND + 300_000;

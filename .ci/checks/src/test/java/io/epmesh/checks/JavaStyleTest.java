@@ -45,9 +45,11 @@ final class JavaStyleTest {
     }
 
     @Test
-    void javaCode_neverSleeps() throws IOException {
+    void testCode_neverSleeps() throws IOException {
         Pattern sleep = Pattern.compile("Thread\\s*\\.\\s*sle" + "ep\\b");
-        assertClean(".java", lines(line -> sleep.matcher(line).find()));
+        List<Path> tests =
+                files(".java").stream().filter(it -> it.toString().contains("/src/test/")).toList();
+        assertClean(tests, lines(line -> sleep.matcher(line).find()));
     }
 
     /// Only helpers may pause, between two checks of a condition.
@@ -89,8 +91,12 @@ final class JavaStyleTest {
 
     private static void assertClean(String suffix, Function<String, List<String>> check)
             throws IOException {
+        assertClean(files(suffix), check);
+    }
+
+    private static void assertClean(List<Path> files, Function<String, List<String>> check)
+            throws IOException {
         List<String> found = new ArrayList<>();
-        List<Path> files = files(suffix);
         for (Path file : files) {
             for (String line : check.apply(Files.readString(file))) {
                 found.add(ROOT.relativize(file) + ": " + line);

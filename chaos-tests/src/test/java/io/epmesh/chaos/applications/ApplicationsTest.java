@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -170,10 +170,7 @@ final class ApplicationsTest {
 
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("slowCells")
-    @EnabledIfSystemProperty(
-            named = "epmesh.applications.long",
-            matches = "true",
-            disabledReason = "takes minutes: run by bin/verify --long")
+    @Tag("long")
     void slowCell_works(Cell cell) throws Exception {
         run(cell);
     }

@@ -7,7 +7,6 @@ import static io.epmesh.chaos.applications.ApplicationHosts.write;
 import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.BridgeNetworks;
 import io.epmesh.chaos.hosts.Deadlines;
@@ -30,6 +29,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -215,8 +215,8 @@ final class UnmodifiedImagesTest {
     /// The release of h2 has the newest OTP.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void mixRelease_isConnectedBeforeItsApplicationStarts(boolean ownCopy) throws Exception {
-        assumeLong();
         TlsMesh.assumePossible();
         String script = "RELEASE_COOKIE=chaos _build/prod/rel/my_app/bin/my_app ";
         for (Host container : pair()) {
@@ -257,8 +257,8 @@ final class UnmodifiedImagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", NO_EPMD})
+    @Tag("long")
     void rebar3Release_connects_andAnswersItsScript(String more) throws Exception {
-        assumeLong();
         flags = more;
         String script = "my_app/_build/prod/rel/my_app/bin/my_app ";
         for (Host container : pair()) {
@@ -276,8 +276,8 @@ final class UnmodifiedImagesTest {
 
     @ParameterizedTest
     @CsvSource({"3, ''", "4, ''", "4, " + NO_EPMD})
+    @Tag("long")
     void rabbitMq_formsAClusterFromItsList(int version, String more) throws Exception {
-        assumeLong();
         RabbitMq.assumeInstalled();
         flags = more + " -env EPMESH_AUTO_CONNECT rabbit@*";
         for (Host container : pair()) {
@@ -306,8 +306,8 @@ final class UnmodifiedImagesTest {
     }
 
     @Test
+    @Tag("long")
     void ejabberd_formsAClusterByItsCommands() throws Exception {
-        assumeLong();
         Ejabberd.assumeInstalled();
         for (Host container : pair()) {
             Ejabberd.install(container);
@@ -317,10 +317,6 @@ final class UnmodifiedImagesTest {
         run(host(2), "ejabberdctl --no-timeout join_cluster ejabberd@h1");
         assertThat(run(host(1), "ejabberdctl list_cluster 2>/dev/null").lines())
                 .containsExactlyInAnyOrder("ejabberd@h1", "ejabberd@h2");
-    }
-
-    private static void assumeLong() {
-        assumeTrue(Boolean.getBoolean("epmesh.applications.long"), "runs with bin/verify --long");
     }
 
     private static Host host(int number) {

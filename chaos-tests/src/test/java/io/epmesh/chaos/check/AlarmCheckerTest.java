@@ -6,8 +6,10 @@ import io.epmesh.chaos.history.Operation;
 import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("pure")
 class AlarmCheckerTest {
     private static final AlarmChecker CHECKER = new AlarmChecker(Duration.ofSeconds(5));
 

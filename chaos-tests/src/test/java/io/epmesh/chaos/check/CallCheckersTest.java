@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The checkers of the workload `add-node` and of the fault `delay`.
+@Tag("pure")
 final class CallCheckersTest {
     private final Script script = Script.hosts(3);
 

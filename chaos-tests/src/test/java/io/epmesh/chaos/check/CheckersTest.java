@@ -6,9 +6,11 @@ import io.epmesh.chaos.history.Operation;
 import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that each of the smaller checkers accepts correct histories and rejects wrong ones.
+@Tag("pure")
 class CheckersTest {
     private static Script converged(Outcome outcome, long millis) {
         return Script.hosts(2)

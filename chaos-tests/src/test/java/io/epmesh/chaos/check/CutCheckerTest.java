@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("pure")
 class CutCheckerTest {
     private static final CutChecker CHECKER = new CutChecker(Duration.ofSeconds(3));
 

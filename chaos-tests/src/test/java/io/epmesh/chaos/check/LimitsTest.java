@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Lost or wrong data must make a run invalid even when missed time limits are only reported.
+@Tag("pure")
 class LimitsTest {
     private static final Duration LIMIT = Duration.ofSeconds(2);
 

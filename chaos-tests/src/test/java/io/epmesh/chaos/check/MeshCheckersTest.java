@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the checkers for nodes named `NAME@mesh` and for clusters of real Erlang nodes.
+@Tag("pure")
 class MeshCheckersTest {
     /// x@mesh lives on h1 (7000, from 1 s to 50 s) and on h2 (7001, from 1 s on), y@mesh on h1.
     private static Script lives() {

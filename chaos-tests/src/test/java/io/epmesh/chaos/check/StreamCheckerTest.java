@@ -3,8 +3,10 @@ package io.epmesh.chaos.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.history.Outcome;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("pure")
 class StreamCheckerTest {
     private final Script script = Script.hosts(2);
     private int cycle;

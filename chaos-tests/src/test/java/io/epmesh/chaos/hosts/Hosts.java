@@ -104,6 +104,7 @@ public final class Hosts implements AutoCloseable {
     /// Skips the calling test, with the reason, if this machine cannot have hosts.
     public static void assumePossible() {
         assumeTrue(OBSTACLE.isEmpty(), OBSTACLE.orElse(""));
+        StaleJars.refuse();
     }
 
     private static Optional<String> obstacle() {

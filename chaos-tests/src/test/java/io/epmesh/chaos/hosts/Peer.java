@@ -18,7 +18,8 @@ import org.awaitility.core.ConditionTimeoutException;
 /// The peer of a host, started as its operator would: `bin/epmesh start --config FILE`.
 public final class Peer implements AutoCloseable {
     /// The source tree.
-    public static final Path ROOT = Path.of(System.getProperty("epmesh.root")).normalize();
+    public static final Path ROOT =
+            root(Path.of(System.getProperty("epmesh.root", "")).toAbsolutePath().normalize());
 
     /// The directory with the jars under test. `NEXT` has the version for rolling upgrades.
     public static final Path APP =
@@ -266,5 +267,10 @@ public final class Peer implements AutoCloseable {
     @Override
     public void close() {
         kill();
+    }
+
+    private static Path root(Path below) {
+        Path parent = below.getParent();
+        return parent == null || Files.exists(below.resolve("bin/epmesh")) ? below : root(parent);
     }
 }

@@ -18,14 +18,19 @@ public record Workplace(Host host) {
         Workplace workplace = new Workplace(host);
         if (!Files.exists(bin)) {
             Files.createDirectories(bin);
-            workplace.install("epmesh", epmesh());
+            workplace.install("epmesh", epmesh(Peer.APP));
             workplace.install("scp", scp(host.directory().resolveSibling("")));
         }
         return workplace;
     }
 
-    private static String epmesh() {
-        String app = Peer.IS_PACKAGE ? "" : "EPMESH_APP='%s'".formatted(Peer.APP);
+    /// Makes the command `epmesh` of this host run other jars.
+    public void useJars(Path directory) throws IOException {
+        install("epmesh", epmesh(directory));
+    }
+
+    private static String epmesh(Path jars) {
+        String app = Peer.IS_PACKAGE ? "" : "EPMESH_APP='%s'".formatted(jars);
         return """
         #!/bin/sh
         export %s JAVA_HOME='%s'

@@ -2,8 +2,10 @@ package io.epmesh.chaos.manual;
 
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.Commands;
+import io.epmesh.chaos.hosts.ErlangClient;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
@@ -18,6 +20,7 @@ import io.epmesh.chaos.programs.ScriptedNameServer;
 import io.epmesh.chaos.programs.ScriptedNameServer.Behaviour;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -95,6 +98,33 @@ final class PagesTest {
                             .map(line -> line.split(" ", 2)[0])
                             .containsExactly("NODE", "a@h1", "db@h3", "export");
                 });
+    }
+
+    @Test
+    void readme_withoutTheRelaysJarAndModules() throws Exception {
+        assumeTrue(System.getProperty("epmesh.launcher") == null, "a package has its own jars");
+        Path app = hosts.host(1).directory().resolveSibling("app");
+        Path modules = ErlangClient.install(Files.createDirectories(app.resolve("erlang")));
+        String remove =
+                """
+                cp "$1"/*.jar "$2" && rm "$2"/epmesh-relay-*.jar && touch "$2/erlang.stamp"
+                for file in "$3"/relay/*.erl "$3"/stream/*.erl; do
+                    rm "$4/$(basename "$file" .erl).beam"
+                done
+                """;
+        Path sources = Peer.ROOT.resolve("erlang-client/apps/epmesh/src");
+        Commands.run("sh", "-ec", remove, "-", "" + Peer.APP, "" + app, "" + sources, "" + modules)
+                .orFail();
+        for (Host host : hosts.all()) {
+            Workplace.of(host).useJars(app);
+        }
+
+        readme(false);
+
+        assertThat(
+                        run.node(Section.README.read().steps().getLast().where())
+                                .eval("code:which(epmesh_route)."))
+                .isEqualTo("non_existing");
     }
 
     @Test

@@ -6,11 +6,13 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Checks that `manual-sections.txt` lists only sections that exist and that tests use.
+@Tag("pure")
 final class SectionTest {
     @Test
     void everyListedSection_isUsedByAnotherClass() throws IOException {

@@ -8,6 +8,7 @@ import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.LongRun;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.Workplace;
 import io.epmesh.chaos.programs.ScriptedNameServer;
@@ -38,9 +39,7 @@ final class WithoutAPeerTest {
     }
 
     static Stream<String> releases() {
-        return Boolean.getBoolean("epmesh.applications.long")
-                ? Stream.of("installed", "newest")
-                : Stream.of("installed");
+        return LongRun.IS_ON ? Stream.of("installed", "newest") : Stream.of("installed");
     }
 
     @BeforeEach

@@ -9,8 +9,10 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("pure")
 class ScheduleTest {
     private static final Set<Fault.Kind> ALL = EnumSet.allOf(Fault.Kind.class);
 

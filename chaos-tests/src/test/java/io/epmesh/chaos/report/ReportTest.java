@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Document;
@@ -24,6 +25,7 @@ import org.w3c.dom.Element;
 import org.xml.sax.InputSource;
 
 /// A report of a history of 100 s, written by hand: a fault from 20 to 40 s, equal dumps at 42 s.
+@Tag("pure")
 class ReportTest {
     private static final Map<String, String> ABOUT =
             Map.of("workload", "lookups", "seed", "7", "replay", "bin/chaos --seed 7");

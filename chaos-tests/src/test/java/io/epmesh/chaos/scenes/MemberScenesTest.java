@@ -2,6 +2,7 @@ package io.epmesh.chaos.scenes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.chaos.hosts.LongRun;
 import io.epmesh.chaos.manual.Recipe;
 import io.epmesh.chaos.manual.Section;
 import io.epmesh.chaos.scenes.MemberRun.Use;
@@ -19,7 +20,7 @@ final class MemberScenesTest {
     private static final String START = "erl -sname db ";
 
     static List<MemberScene> scenes() {
-        return Boolean.getBoolean("epmesh.scenes.long") ? MemberScene.all() : MemberScene.usual();
+        return LongRun.IS_ON ? MemberScene.all() : MemberScene.usual();
     }
 
     @ParameterizedTest

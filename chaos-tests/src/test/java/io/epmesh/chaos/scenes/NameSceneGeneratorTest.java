@@ -7,12 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The few scenes that are run must cover the situations in which past releases had bugs. If a
 /// change to [NameSceneGenerator] breaks these tests, choose other seeds.
+@Tag("pure")
 final class NameSceneGeneratorTest {
     /// The situations of the default seeds.
     enum Usual {

@@ -1,6 +1,7 @@
 package io.epmesh.chaos.scenes;
 
 import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.LongRun;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -28,7 +29,7 @@ final class NameScenesTest {
     }
 
     static LongStream seeds() {
-        String usual = Boolean.getBoolean("epmesh.scenes.long") ? LONG_SEEDS : USUAL_SEEDS;
+        String usual = LongRun.IS_ON ? LONG_SEEDS : USUAL_SEEDS;
         return ScenesTest.seedsOf(System.getProperty("epmesh.scenes.names.seeds", usual));
     }
 

@@ -8,10 +8,12 @@ import io.epmesh.chaos.scenes.Target.Only;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The few scenes that CI runs must cover the situations in which past releases had bugs. If a
 /// change to [SceneGenerator] breaks these tests, choose other seeds.
+@Tag("pure")
 final class SceneGeneratorTest {
     private static final List<Scene> USUAL =
             ScenesTest.seedsOf(ScenesTest.USUAL_SEEDS).mapToObj(SceneGenerator::draw).toList();

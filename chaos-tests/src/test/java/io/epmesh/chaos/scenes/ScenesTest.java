@@ -3,6 +3,7 @@ package io.epmesh.chaos.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.LongRun;
 import io.epmesh.chaos.hosts.Timed;
 import io.epmesh.chaos.hosts.Timing;
 import java.nio.file.Path;
@@ -12,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -51,7 +52,7 @@ final class ScenesTest {
 
     static LongStream seeds() {
         String few = Timing.DECIDES ? TIMING_SEEDS : USUAL_SEEDS;
-        String usual = Boolean.getBoolean("epmesh.scenes.long") ? LONG_SEEDS : few;
+        String usual = LongRun.IS_ON ? LONG_SEEDS : few;
         return seedsOf(System.getProperty("epmesh.scenes.seeds", usual));
     }
 
@@ -86,10 +87,7 @@ final class ScenesTest {
 
     /// A long run must compare with the last release, which `bin/verify` builds.
     @Test
-    @EnabledIfSystemProperty(
-            named = "epmesh.scenes.long",
-            matches = "true",
-            disabledReason = "only in bin/verify --long")
+    @Tag("long")
     void lastRelease_inALongRun_isAvailableForComparison() {
         assertThat(OLDER).as("OLDER_PACKAGE, the unpacked package of the last release").isPresent();
         assertThat(Path.of(Release.older(OLDER.orElseThrow()).launcher())).isExecutable();

@@ -2,6 +2,7 @@ package io.epmesh.chaos.scenarios.cluster;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.chaos.hosts.LongRun;
 import io.epmesh.chaos.hosts.Peer;
 
 /// The releases of Erlang that the nodes of these tests run.
@@ -15,7 +16,7 @@ enum Otp {
             return "erl";
         }
         assumeTrue(
-                Boolean.getBoolean("epmesh.cluster.long") || Boolean.getBoolean("epmesh.timing"),
+                LongRun.IS_ON || Boolean.getBoolean("epmesh.timing"),
                 "the newest OTP: run by bin/verify --long");
         return Peer.ROOT.resolve("target/otp/newest/bin/erl").toString();
     }

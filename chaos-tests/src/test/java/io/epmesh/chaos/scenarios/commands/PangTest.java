@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.chaos.hosts.ErlangClient;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Finished;
+import io.epmesh.chaos.hosts.LongRun;
 import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.TlsMesh;
 import io.epmesh.chaos.hosts.TlsMesh.Otp;
@@ -54,7 +55,7 @@ final class PangTest {
     }
 
     static LongStream seedsOf(String quick, String slow) {
-        String usual = Boolean.getBoolean("epmesh.doctor.long") ? slow : quick;
+        String usual = LongRun.IS_ON ? slow : quick;
         String[] ends = System.getProperty("epmesh.doctor.seeds", usual).split("\\.\\.", -1);
         return LongStream.rangeClosed(
                 Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]));

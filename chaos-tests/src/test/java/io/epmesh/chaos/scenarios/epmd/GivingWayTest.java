@@ -11,8 +11,8 @@ import io.epmesh.chaos.hosts.Peer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Tests peers on hosts whose nodes use the peer's default ports, from 4370 upwards.
 final class GivingWayTest {
@@ -51,10 +51,7 @@ final class GivingWayTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "epmesh.join.long",
-            matches = "true",
-            disabledReason = "slow: bin/verify --long runs it")
+    @Tag("long")
     void firstStart_diskIsFull_savesTheMoveOnceThereIsRoom() throws Exception {
         try (Hosts hosts = Hosts.start(1)) {
             Host host = hosts.host(1);
@@ -80,10 +77,7 @@ final class GivingWayTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "epmesh.join.long",
-            matches = "true",
-            disabledReason = "slow: bin/verify --long runs it")
+    @Tag("long")
     void nodeComesLater_isReportedAndThePeerKeepsItsPorts() throws Exception {
         try (Hosts hosts = Hosts.start(1)) {
             Host host = hosts.host(1);

@@ -17,8 +17,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import tools.jackson.databind.JsonNode;
 
 /// Mixes the peers, commands and Erlang clients of the previous release with those of this build.
@@ -26,10 +26,7 @@ import tools.jackson.databind.JsonNode;
 ///
 /// Both builds report the same version until the next release is numbered, so the test tells them
 /// apart by the paths of their files.
-@EnabledIfSystemProperty(
-        named = "epmesh.releases.long",
-        matches = "true",
-        disabledReason = "needs the previous release: run by bin/verify --long")
+@Tag("long")
 final class PreviousReleaseTest {
     private enum Build {
         PREVIOUS,

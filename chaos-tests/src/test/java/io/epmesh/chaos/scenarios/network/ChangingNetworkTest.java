@@ -10,8 +10,8 @@ import io.epmesh.chaos.hosts.Peer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Hosts with several networks, and with networks that come late or change. Peers are not given
 /// their own address unless a test says so.
@@ -161,10 +161,7 @@ final class ChangingNetworkTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "epmesh.join.long",
-            matches = "true",
-            disabledReason = "slow: bin/verify --long runs it")
+    @Tag("long")
     void seedCalledOverBothFamilies_advertisesBoth() throws Exception {
         try (Hosts hosts = Hosts.start(3)) {
             Host seed = hosts.host(1);
@@ -191,10 +188,7 @@ final class ChangingNetworkTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "epmesh.join.long",
-            matches = "true",
-            disabledReason = "slow: bin/verify --long runs it")
+    @Tag("long")
     void interfaceAndNetwork_areAwaitedAndFollowed() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             Host moving = hosts.host(1);

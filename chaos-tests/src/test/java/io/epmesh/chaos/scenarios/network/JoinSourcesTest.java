@@ -16,14 +16,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests discovery without a fixed seed host, against a real name server and a real database.
 final class JoinSourcesTest {
-    private static final String ON_REQUEST = "takes minutes: bin/verify --long runs it";
 
     private static void awaitMet(List<Host> hosts) {
         eventually().untilAsserted(() -> checkMet(hosts));
@@ -142,10 +141,7 @@ final class JoinSourcesTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "epmesh.join.long",
-            matches = "true",
-            disabledReason = ON_REQUEST)
+    @Tag("long")
     void database_allHostsReplacedAmongDeadRows_keepsMappingsAndListsTheLiving() throws Exception {
         try (Hosts hosts = Hosts.start(10)) {
             Postgres database = new Postgres(hosts.host(1));
@@ -176,10 +172,7 @@ final class JoinSourcesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {10, 50})
-    @EnabledIfSystemProperty(
-            named = "epmesh.join.long",
-            matches = "true",
-            disabledReason = ON_REQUEST)
+    @Tag("long")
     void allSources_idleMesh_trafficPerPeerIsBoundedAtAnySize(int size) throws Exception {
         try (Hosts hosts = Hosts.start(size + 1)) {
             NameServer dns = new NameServer(hosts);

@@ -3,7 +3,6 @@ package io.epmesh.chaos.scenarios.relay;
 import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.BridgeNetworks;
 import io.epmesh.chaos.hosts.ErlangClient;
@@ -22,6 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -323,8 +323,8 @@ final class ContainerRoutesTest {
     }
 
     @Test
+    @Tag("long")
     void replicas_disconnectedWhileAPeerIsDown_reconnect() throws Exception {
-        assumeTrue(Boolean.getBoolean("epmesh.remote.long"), "runs with bin/verify --long");
         ErlangNode near = replica(container(1), "app@aaa");
         ErlangNode far = replica(container(2), "app@bbb");
         awaitCluster(far, "[app@aaa]");

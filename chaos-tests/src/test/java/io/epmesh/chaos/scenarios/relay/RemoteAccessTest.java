@@ -11,8 +11,10 @@ import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.LongRun;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.Timed;
+import io.epmesh.chaos.hosts.Timing;
 import io.epmesh.chaos.programs.SshForward;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -359,7 +361,7 @@ final class RemoteAccessTest {
         if (otp.equals("system")) {
             return "PATH=" + System.getenv("PATH");
         }
-        assumeTrue(Boolean.getBoolean("epmesh.remote.long"), "runs with bin/verify --long");
+        assumeTrue(LongRun.IS_ON || Timing.DECIDES, "runs with bin/verify --long");
         assumeTrue(
                 Files.isExecutable(NEWEST.resolve("erl")),
                 "needs the Erlang that bin/verify --all fetches");

@@ -19,17 +19,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// `epmesh env --tls` with each kind of name, with a remote shell, and during a change of the
 /// mesh's key. `ApplicationsTest` has releases and brokers.
-@EnabledIfSystemProperty(
-        named = "epmesh.tls.long",
-        matches = "true",
-        disabledReason = "takes minutes: run by bin/verify --long")
+@Tag("long")
 final class NodeTlsUsesTest {
     /// What the manual says to wait after each step of a key change.
     private static final Duration KEY_STEP = Duration.ofSeconds(150);

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 final class Machine implements AutoCloseable {
     /// The jars under test: those of `bin/verify`, or those that this build has packaged.
     static final Path APP =
-            Path.of(System.getProperty("epmesh.app", "target/app")).toAbsolutePath();
+            Checkout.file(System.getProperty("epmesh.app", "registry-node/cli/target/app"));
 
     private static final Path BIN = Checkout.file("bin");
 
@@ -48,8 +48,11 @@ final class Machine implements AutoCloseable {
         }
     }
 
-    Machine(Path home) {
+    Machine(Path home) throws IOException {
         this.home = home;
+        if (System.getProperty("epmesh.app") == null) {
+            run("'%s/test-lib/check-jars'".formatted(BIN));
+        }
     }
 
     /// Starts a command. It should end in `exec`, so that killing it kills the program.
