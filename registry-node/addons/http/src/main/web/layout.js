@@ -10,7 +10,7 @@ const GAP = 76;
 const MARGIN = 6;
 /** The space around an open group, and between its hosts. */
 const PADDING = 10;
-/** The gap that two neighbouring cards need for a straight line with a tag. */
+/** The gap that two adjacent cards need for a straight line with a tag. */
 const STRAIGHT_GAP = 120;
 const TAG_HEIGHT = 20;
 

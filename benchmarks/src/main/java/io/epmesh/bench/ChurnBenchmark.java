@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
-/// Looks for leaks in two peers that relay a thousand cables through a tunnel. The oldest cable is
+/// Looks for leaks in two peers that relay a thousand cables through a trunk. The oldest cable is
 /// continually replaced, while the cables of a hundred source nodes are cut and fixed. `bin/bench
 /// churn` runs this in its own network namespace.
 public final class ChurnBenchmark {

@@ -9,7 +9,7 @@ import java.util.List;
 final class Haproxy {
     private Haproxy() {}
 
-    /// Like one end of a tunnel: same key, TLS 1.3, and each end verifies the other's certificate.
+    /// Like one end of a trunk: same key, TLS 1.3, and each end verifies the other's certificate.
     static String encrypting(Path key, String from, String to) {
         return """
         listen encrypting

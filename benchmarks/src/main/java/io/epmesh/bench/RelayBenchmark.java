@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Compares the relay, and the tunnel between two relays, with HAProxy in TCP mode, with and
-/// without TLS, and with a direct connection. Each round measures all of them, in a new order.
-/// `bin/bench relay` runs it in its own network namespace, on the loader's core; the programs in
-/// between have the other core.
+/// Compares the relay, and the trunk between two relays, with HAProxy in TCP mode, with and without
+/// TLS, and with a direct connection. Each round measures all of them, in a new order. `bin/bench
+/// relay` runs it in its own network namespace, on the loader's core; the programs in between have
+/// the other core.
 public final class RelayBenchmark {
     private static final int HAPROXY_PORT = 14_051;
     private static final int SPLICING_PORT = 14_052;
@@ -82,11 +82,11 @@ public final class RelayBenchmark {
                 new Intermediary(
                         "two HAProxy, mutual TLS",
                         new PassThroughBenchmark(target, () -> ENCRYPTING_PORT));
-        Intermediary tunnel =
+        Intermediary trunk =
                 new Intermediary(
-                        "two relays, a tunnel",
+                        "two relays, a trunk",
                         new PassThroughBenchmark(target, () -> RelayedPeers.lookUp("b@h2")));
-        List<Intermediary> all = List.of(nothing, haproxy, splicing, relay, two, tunnel);
+        List<Intermediary> all = List.of(nothing, haproxy, splicing, relay, two, trunk);
         for (Intermediary each : all) {
             each.warmUp();
         }
@@ -116,7 +116,7 @@ public final class RelayBenchmark {
         System.out.println("|---|---|--:|--:|--:|");
         relay.printAgainst(haproxy, nothing);
         relay.printAgainst(splicing, nothing);
-        tunnel.printAgainst(two, nothing);
+        trunk.printAgainst(two, nothing);
         Summary.add(
                 "MiB/s of one connection through the relay",
                 relay.mibPerSecond(),
@@ -124,7 +124,7 @@ public final class RelayBenchmark {
                 haproxy.mibPerSecond());
         Summary.add(
                 "MiB/s of one connection through two relays, with TLS between them",
-                tunnel.mibPerSecond(),
+                trunk.mibPerSecond(),
                 "two HAProxys",
                 two.mibPerSecond());
     }

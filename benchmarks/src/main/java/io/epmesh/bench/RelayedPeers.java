@@ -12,7 +12,7 @@ import java.util.List;
 
 /// Two peers with relays and a key, h1 and h2, on one core of this host. A node `b` is registered
 /// with each, both at the same port. From h1, `b` is reached through one relay, and `b@h2` through
-/// a tunnel. Used by one thread.
+/// a trunk. Used by one thread.
 final class RelayedPeers implements AutoCloseable {
     /// The HTTP port of h1.
     static final int HTTP_PORT = 14_011;

@@ -44,7 +44,7 @@ final class Listeners {
         return switch (inherited) {
             case InheritedSockets.None() -> bind(bootstrap, transport, settings);
             case InheritedSockets.Descriptors(List<Integer> descriptors) ->
-                    adopt(bootstrap, transport, descriptors, settings);
+                    inherit(bootstrap, transport, descriptors, settings);
             case InheritedSockets.Broken(String reason) ->
                     failed(List.of(), unusable(reason, settings));
         };
@@ -86,7 +86,7 @@ final class Listeners {
     }
 
     /// Listens on sockets that are already bound, and ignores the settings' port and addresses.
-    private static Bound adopt(
+    private static Bound inherit(
             ServerBootstrap bootstrap,
             Transport transport,
             List<Integer> descriptors,

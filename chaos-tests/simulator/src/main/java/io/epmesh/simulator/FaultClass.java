@@ -29,7 +29,7 @@ enum FaultClass {
     DISK_REFUSES,
     /// A disk takes seconds to sync.
     DISK_SLOW,
-    /// The network suspects healthy members.
+    /// The network suspects healthy peers.
     FALSE_SUSPICION,
     /// A peer leaves the mesh, and comes back later.
     LEAVE,

@@ -13,8 +13,8 @@ enum Invariant {
     /// An acknowledged write is never lost, unless its writer's disk is lost or rolled back and no
     /// other copy remains.
     ACKNOWLEDGED,
-    /// Before a removal, a peer has all writes that a member had half a second before the request,
-    /// or it warns about that member. So without a warning, the removal supersedes them.
+    /// Before a removal, a peer has all writes that any other had half a second before the request,
+    /// or it warns about that peer. So without a warning, the removal supersedes them.
     WARNS_IF_BEHIND,
     /// What a peer knows is soon on its own disk.
     KEPT_EVERYWHERE,

@@ -24,9 +24,9 @@ final class LivenessOracle {
     private static final long TIMEOUT = 500 * MILLI;
     private static final long LONGEST_DIAL_PAUSE = 6 * SECOND;
 
-    /// The longest time until a silent member is probed. Both ends of a link probe it, so six links
+    /// The longest time until a silent peer is probed. Both ends of a link probe it, so six links
     /// take three periods, plus the period that has already begun. If a firewall hides several
-    /// members, the first is probed within three periods, and probing of the rest starts in the
+    /// peers, the first is probed within three periods, and probing of the rest starts in the
     /// fourth.
     private static final long PROBED_WITHIN = 4 * PERIOD;
 
@@ -131,7 +131,7 @@ final class LivenessOracle {
 
     /// The time within which an owner that has been silent since `start` must be hidden. Any peer
     /// may be the prober, so the highest timeout multiplier since then counts. With a multiplier
-    /// above 1, a peer may probe only one member in each period.
+    /// above 1, a peer may probe only one other in each period.
     private long hiddenWithin(long start) {
         int hosts = mesh.peers.size();
         int multiplier = Collections.max(multipliers.tailMap(start).values());

@@ -10,11 +10,11 @@ import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.mappings.Mappings;
-import io.epmesh.gossip.membership.MemberState.Alive;
+import io.epmesh.gossip.membership.PeerState.Alive;
 import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.status.Vitals;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.VerificationResult;
 import java.util.AbstractMap;
 import java.util.Collection;
@@ -57,11 +57,11 @@ public final class MeshAtRest {
 
         StateVersion stateVersion = new StateVersion(peer.incarnation(), 1);
         Heartbeat heartbeat = new Heartbeat(peer.incarnation(), 1);
-        all.members().admit(peer.peer(), new Alive(heartbeat), now, now);
+        all.knownPeers().admit(peer.peer(), new Alive(heartbeat), now, now);
         all.announce(peer.peer(), stateVersion);
-        all.members().merge(peer.peer(), new Alive(heartbeat), now);
+        all.knownPeers().merge(peer.peer(), new Alive(heartbeat), now);
         Owner owner = all.find(peer.peer()).orElseThrow();
-        MemberSummary line = new MemberSummary(owner.id(), stateVersion, heartbeat);
+        PeerSummary line = new PeerSummary(owner.id(), stateVersion, heartbeat);
         all.take(owner, new OwnerState(line, Map.of(), VerificationResult.NONE), now);
         return owner;
     }
@@ -75,7 +75,7 @@ public final class MeshAtRest {
         PeerId self = identity.peer();
         return new Replica(
                 new Owners(
-                        all.members().asKnownBy(self),
+                        all.knownPeers().asKnownBy(self),
                         identity.incarnation(),
                         views,
                         new Others(owners.minus(self)),

@@ -267,8 +267,8 @@ final class SimulatedMesh {
         step(peer, replica -> replica.write(request));
     }
 
-    /// Lets a peer catch up with the other members' writes, and passes `then` the members with
-    /// which it could not. `then` is not called if the peer stops first.
+    /// Lets a peer catch up with the other peers' writes, and passes `then` the peers with which it
+    /// could not. `then` is not called if the peer stops first.
     void catchUp(SimulatedPeer peer, Consumer<Set<PeerId>> then) {
         CompletableFuture<Set<PeerId>> result = new CompletableFuture<>();
         var _ = result.thenAccept(warned -> afterStep.add(() -> then.accept(warned)));

@@ -117,7 +117,7 @@ final class Users {
         }
     }
 
-    /// Removes a mapping after catching up with the other members, as the daemon does.
+    /// Removes a mapping after catching up with the other peers, as the daemon does.
     private void remove(SimulatedPeer peer, Key key) {
         WarningOracle oracle = new WarningOracle(mesh.peers);
         Consumer<Set<PeerId>> write =

@@ -25,7 +25,7 @@ final class WarningOracle {
                         .toList();
     }
 
-    /// @param warned the members that the caller was warned about
+    /// @param warned the peers that the caller was warned about
     void check(SimulatedPeer asked, Set<PeerId> warned) {
         for (Copy copy : copies) {
             SimulatedPeer holder = copy.holder();
@@ -44,8 +44,8 @@ final class WarningOracle {
         }
     }
 
-    /// Whether `asked` knows `holder` as a member, and no other host shares its id. A clone and its
-    /// original count as one member until they notice each other, and either of them may answer.
+    /// Whether `asked` knows `holder` as a peer, and no other host shares its id. A clone and its
+    /// original count as one peer until they notice each other, and either of them may answer.
     private boolean isMember(SimulatedPeer holder, SimulatedPeer asked) {
         return Optional.ofNullable(asked.shown().owners().get(holder.id()))
                         .filter(it -> it.phase() != Snapshot.Phase.LEFT)

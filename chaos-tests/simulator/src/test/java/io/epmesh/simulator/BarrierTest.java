@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The randomized runs show that a peer warns when it may lack another member's writes. These tests
+/// The randomized runs show that a peer warns when it may lack another peer's writes. These tests
 /// show that it does not warn or wait without need.
 final class BarrierTest {
     private final List<Set<PeerId>> warnings = new ArrayList<>();

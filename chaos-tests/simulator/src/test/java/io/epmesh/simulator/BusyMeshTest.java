@@ -100,8 +100,8 @@ class BusyMeshTest {
         assertAllKnowAll(mesh);
     }
 
-    /// On a busy machine all answers are late, so a joining peer may learn of members from a peer
-    /// that doubts some of them. If the new peer spread those doubts, members would suspect each
+    /// On a busy machine all answers are late, so a joining peer may learn of the others from a
+    /// peer that doubts some of them. If the new peer spread those doubts, peers would suspect each
     /// other for as long as peers keep joining.
     @Test
     void mesh_thatGrowsOnABusyMachine_suspectsNobody() {

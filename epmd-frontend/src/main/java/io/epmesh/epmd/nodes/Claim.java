@@ -40,7 +40,7 @@ public record Claim(
     /// Whether this claim comes from the recorded node: the source host, the port, the creation
     /// and, if recorded, the host part of the name all match.
     boolean identifies(NodeRecord node) {
-        Identity known = node.identity();
+        NodeIdentity known = node.identity();
         return hasEndpointOf(node)
                 && holder.creation().equals(OptionalLong.of(known.creation()))
                 && (known.host().isEmpty() || known.host().equals(holder.host()));

@@ -61,7 +61,7 @@ final class ClaimRules {
         if (slot == null) {
             boolean _ = admit(claim, new WaitingClaims(), now);
         } else if (holder != null && claim.resumes(holder)) {
-            slots.emit(new Effect.Dismiss(holder));
+            slots.emit(new NodeEffect.Dismiss(holder));
             boolean isSuccessor = slot.isInDoubt() && claim.contradicts(slot.node());
             if (claim.hasEndpointOf(slot.node()) && !isSuccessor) {
                 handOver(slot, claim, now);
@@ -83,7 +83,7 @@ final class ClaimRules {
     private boolean admit(Claim claim, WaitingClaims waiting, Now now) {
         Optional<Refusal> refusal = slots.checkLimits(claim);
         if (refusal.isPresent()) {
-            slots.emit(new Effect.Refuse(claim.holder(), refusal.get()));
+            slots.emit(new NodeEffect.Refuse(claim.holder(), refusal.get()));
             return false;
         }
         Optional<Creations.Freed> freed = creations.recall(claim.name());
@@ -107,7 +107,7 @@ final class ClaimRules {
                         claim.isInOtherNamespace(),
                         RegistrationState.HELD,
                         naming,
-                        Identity.of(registration),
+                        NodeIdentity.of(registration),
                         OptionalLong.empty(),
                         Optional.empty());
         Slot slot = new Slot(node, counter, waiting);
@@ -124,13 +124,13 @@ final class ClaimRules {
         Registration after = claim.registration(before.id(), counter, before.since());
         NodeRecord node = slot.node().with(after).with(RegistrationState.HELD);
         if (claim.isFromClientLibrary()) {
-            node = node.with(Identity.of(after));
+            node = node.with(NodeIdentity.of(after));
             node = node.naming() == Naming.DECLINED ? node : node.with(Naming.NAMED);
             slot.confirmHolder();
         } else if (!node.identity().isVerified()) {
-            Identity known = node.identity();
+            NodeIdentity known = node.identity();
             long creation = known.creation() == 0 ? after.creation() : known.creation();
-            node = node.with(new Identity(known.host().or(after::host), creation, false));
+            node = node.with(new NodeIdentity(known.host().or(after::host), creation, false));
         }
         slot.revise(node);
         probes.cancelQueued(slot);
@@ -152,8 +152,8 @@ final class ClaimRules {
     private void grant(Slot slot, Claim claim, Now now) {
         slot.grantTo(claim.holder());
         probes.plan(slot, now);
-        slots.emit(new Effect.Grant(claim.holder(), slot.node()));
-        slots.emit(new Effect.Inspect(slot.node()));
+        slots.emit(new NodeEffect.Grant(claim.holder(), slot.node()));
+        slots.emit(new NodeEffect.Inspect(slot.node()));
     }
 
     /// Removes a node's record, and gives its name to the first waiting claim.
@@ -187,13 +187,13 @@ final class ClaimRules {
         RegistrationHolder holder = slot.holder();
         while (holder != null && slot.waiting.nextEndOfGrace() <= now.nanos()) {
             RegistrationHolder claimant = slot.waiting.beginNextReview().holder();
-            slots.emit(new Effect.CheckConnection(slot.node().name(), holder, claimant));
+            slots.emit(new NodeEffect.CheckConnection(slot.node().name(), holder, claimant));
         }
     }
 
     void refuse(Slot slot, RegistrationHolder claimant) {
         slot.waiting.remove(claimant);
-        slots.emit(new Effect.Refuse(claimant, Refusal.TAKEN));
+        slots.emit(new NodeEffect.Refuse(claimant, Refusal.TAKEN));
     }
 
     /// Acts on a finished liveness check of a node that has no connection. The record is handed to
@@ -260,7 +260,7 @@ final class ClaimRules {
             if (!slot.node().isListed()) {
                 probes.plan(slot, now);
                 slots.update(slot, slot.node().with(RegistrationState.ADOPTED));
-                slots.emit(new Effect.Inspect(slot.node()));
+                slots.emit(new NodeEffect.Inspect(slot.node()));
                 log(slot, "adopted late, its node is alive");
             }
         } else if (slot.node().isListed()
@@ -273,6 +273,6 @@ final class ClaimRules {
     }
 
     private void log(Slot slot, String message) {
-        slots.emit(new Effect.Log(message + ": " + slot.node().name()));
+        slots.emit(new NodeEffect.Log(message + ": " + slot.node().name()));
     }
 }

@@ -20,7 +20,7 @@ public record NodeRecord(
         boolean isInOtherNamespace,
         RegistrationState state,
         Naming naming,
-        Identity identity,
+        NodeIdentity identity,
         OptionalLong socket,
         Optional<InetAddress> boundTo) {
     /// The state of a node's registration.
@@ -91,7 +91,7 @@ public record NodeRecord(
                 registration, isInOtherNamespace, state, value, identity, socket, boundTo);
     }
 
-    NodeRecord with(Identity value) {
+    NodeRecord with(NodeIdentity value) {
         return new NodeRecord(
                 registration, isInOtherNamespace, state, naming, value, socket, boundTo);
     }

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// The state machine that knows this host's nodes. An [Event] and the time go in, and [Effect]s
-/// come out. It has no I/O, clock, randomness or thread; one thread owns it.
+/// The state machine that knows this host's nodes. An [NodeEvent] and the time go in, and
+/// [NodeEffect]s come out. It has no I/O, clock, randomness or thread; one thread owns it.
 ///
 /// Each name has one [Slot]. [ClaimRules] has the rules for who gets it, [ProbeRules] those for
 /// asking its node, and [NodeTimes] the deadlines.
@@ -44,27 +44,27 @@ public final class NodeTable {
         claims = new ClaimRules(slots, creations, probes, grace);
     }
 
-    public List<Effect> step(Event event, Now now) {
+    public List<NodeEffect> step(NodeEvent event, Now now) {
         Optional<Slot> slot = slot(event.name());
         switch (event) {
-            case Event.Claimed(Claim claim) -> claims.claimed(claim, now);
-            case Event.Left(_, var holder) -> slot.ifPresent(it -> left(it, holder, now));
-            case Event.Stopped _ -> slot.ifPresent(it -> stopped(it, now));
-            case Event.Recovered recovered -> recovered(recovered, now);
-            case Event.Missed _ -> slot.ifPresent(it -> probes.missed(it, now));
-            case Event.Needed _ -> slot.ifPresent(it -> probes.probeNow(it, now));
-            case Event.StillHeld(_, var holder, var claimant) ->
+            case NodeEvent.Claimed(Claim claim) -> claims.claimed(claim, now);
+            case NodeEvent.Left(_, var holder) -> slot.ifPresent(it -> left(it, holder, now));
+            case NodeEvent.Stopped _ -> slot.ifPresent(it -> stopped(it, now));
+            case NodeEvent.Recovered recovered -> recovered(recovered, now);
+            case NodeEvent.Missed _ -> slot.ifPresent(it -> probes.missed(it, now));
+            case NodeEvent.Needed _ -> slot.ifPresent(it -> probes.probeNow(it, now));
+            case NodeEvent.StillHeld(_, var holder, var claimant) ->
                     slot.filter(it ->
                                     holder.equals(it.holder())
                                             && it.waiting.isUnderReview(claimant))
                             .ifPresent(it -> claims.refuse(it, claimant));
-            case Event.Inspected result ->
+            case NodeEvent.Inspected result ->
                     slot.filter(it -> it.node().registration().id() == result.id())
                             .ifPresent(it -> probes.inspected(it, result, now));
-            case Event.SocketsRead(_, long number, var listeners) ->
+            case NodeEvent.SocketsRead(_, long number, var listeners) ->
                     slot.ifPresent(
                             it -> checked(it, probes.socketsRead(it, number, listeners), now));
-            case Event.Replied(_, long number, ProbeReply reply) -> {
+            case NodeEvent.Replied(_, long number, ProbeReply reply) -> {
                 slot.ifPresent(it -> checked(it, probes.replied(it, number, reply, now), now));
                 probes.dialEnded();
             }
@@ -75,7 +75,7 @@ public final class NodeTable {
 
     /// Starts the checks and probes that are due. Call this at [#nextDeadline], or as soon after as
     /// possible.
-    public List<Effect> tick(Now now) {
+    public List<NodeEffect> tick(Now now) {
         while (slots.nextDeadline() <= now.nanos()) {
             advance(slots.earliest(), now);
         }
@@ -104,12 +104,12 @@ public final class NodeTable {
     private void stopped(Slot slot, Now now) {
         RegistrationHolder holder = slot.holder();
         if (holder != null) {
-            slots.emit(new Effect.Dismiss(holder));
+            slots.emit(new NodeEffect.Dismiss(holder));
         }
         claims.end(slot, now);
     }
 
-    private void recovered(Event.Recovered event, Now now) {
+    private void recovered(NodeEvent.Recovered event, Now now) {
         if (slots.get(event.name()) != null) {
             throw new IllegalStateException("recovered a name that is in use: " + event.name());
         }
@@ -117,7 +117,7 @@ public final class NodeTable {
         NodeRecord node = event.node().with(earlier.asNode(slots.nextId(), earlier.since()));
         Slot slot = Slot.recovered(node, creations.recovered(earlier, now), now);
         slots.add(slot);
-        slots.emit(new Effect.Put(node));
+        slots.emit(new NodeEffect.Put(node));
         claims.recovered(node);
         recovering.add(node.name());
         long number = probes.open(slot, NodeProbe.Purpose.CHECK, now);

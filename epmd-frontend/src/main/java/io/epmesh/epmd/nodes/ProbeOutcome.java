@@ -36,7 +36,7 @@ enum ProbeOutcome {
     }
 
     private static ProbeOutcome ofName(ProbeReply.Named reply, NodeRecord node) {
-        Identity known = node.identity();
+        NodeIdentity known = node.identity();
         if (!reply.name().equals(node.name().withoutHost().value())) {
             return GONE;
         }

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// learn the `@host` of a node's name, which EPMD does not carry (`NAME`), or to find out whether a
 /// node that has no connection to this peer still runs (`CHECK`). Effects do the I/O:
 ///
-/// 1. [#beginIfDue] emits [Effect.ReadSockets], which lists the sockets at the node's port.
+/// 1. [#beginIfDue] emits [NodeEffect.ReadSockets], which lists the sockets at the node's port.
 /// 2. [#socketsRead] gets the list, which may be enough to finish a `CHECK`. Otherwise it emits
-///    [Effect.Dial], which begins a distribution handshake with the node.
+///    [NodeEffect.Dial], which begins a distribution handshake with the node.
 /// 3. [#replied] gets the reply, and either finishes the probe or dials the next address.
 ///
 /// A method that finishes a `CHECK` returns it, and [ClaimRules] decides whether the node keeps its
@@ -56,7 +56,7 @@ final class ProbeRules {
         }
     }
 
-    void inspected(Slot slot, Event.Inspected result, Now now) {
+    void inspected(Slot slot, NodeEvent.Inspected result, Now now) {
         NodeRecord node = slot.node();
         List<Listener> listeners = result.listeners();
         List<InetAddress> bound =
@@ -108,12 +108,12 @@ final class ProbeRules {
             while (slot.waiting.hasQueued()) {
                 var _ = slot.waiting.beginNextReview();
             }
-            slots.emit(new Effect.ReadSockets(slot.node(), open(slot, Purpose.CHECK, now)));
+            slots.emit(new NodeEffect.ReadSockets(slot.node(), open(slot, Purpose.CHECK, now)));
         } else if (slot.isNameProbeDue(now)) {
             if (slot.node().naming() == Naming.UNASKED) {
                 slots.update(slot, slot.node().with(Naming.BEING_ASKED));
             }
-            slots.emit(new Effect.ReadSockets(slot.node(), open(slot, Purpose.NAME, now)));
+            slots.emit(new NodeEffect.ReadSockets(slot.node(), open(slot, Purpose.NAME, now)));
         }
     }
 
@@ -195,7 +195,8 @@ final class ProbeRules {
         dials++;
         boolean asksName = slot.node().naming() != Naming.DECLINED;
         slots.emit(
-                new Effect.Dial(slot.node(), probe.number, probe.addresses.getFirst(), asksName));
+                new NodeEffect.Dial(
+                        slot.node(), probe.number, probe.addresses.getFirst(), asksName));
     }
 
     /// Starts the next queued probe. Called whenever a probe connection ends, even if the probed
@@ -269,7 +270,7 @@ final class ProbeRules {
 
     private void named(Slot slot, NodeProbe probe, ProbeReply.Named reply, InetAddress address) {
         NodeRecord node = slot.node();
-        Identity known = node.identity();
+        NodeIdentity known = node.identity();
         long creation = reply.creation().orElse(known.creation());
         boolean isNew =
                 hasStarted(node, reply) || (known.isVerified() && creation != known.creation());
@@ -284,8 +285,8 @@ final class ProbeRules {
         }
         slot.confirmHolder();
         slot.stopNameProbes();
-        Identity identity =
-                new Identity(Optional.of(reply.host()), creation, reply.creation().isPresent());
+        NodeIdentity identity =
+                new NodeIdentity(Optional.of(reply.host()), creation, reply.creation().isPresent());
         node = node.with(identity).with(Naming.NAMED);
         if (!node.equals(slot.node())) {
             slots.update(slot, node);
@@ -298,7 +299,7 @@ final class ProbeRules {
     private NodeRecord successor(Slot slot) {
         Instant since = slot.holderIsNew();
         Registration own = slot.node().registration().asNode(slots.nextId(), since);
-        return slot.node().with(own).with(Identity.of(own)).with(Naming.UNASKED);
+        return slot.node().with(own).with(NodeIdentity.of(own)).with(Naming.UNASKED);
     }
 
     private void unanswered(Slot slot, Now now) {

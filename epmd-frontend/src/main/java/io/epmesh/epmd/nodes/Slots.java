@@ -22,7 +22,7 @@ final class Slots {
 
     private final int capacity;
     private final SourceQuotas quotas;
-    private List<Effect> effects = new ArrayList<>();
+    private List<NodeEffect> effects = new ArrayList<>();
     private long lastId;
     private long changes;
 
@@ -78,7 +78,7 @@ final class Slots {
             changes++;
         }
         slot.revise(node);
-        emit(new Effect.Put(node));
+        emit(new NodeEffect.Put(node));
     }
 
     void remove(Slot slot) {
@@ -88,7 +88,7 @@ final class Slots {
         if (slot.node().isInOtherNamespace()) {
             quotas.giveBack(slot.node().registration().source());
         }
-        emit(new Effect.Remove(slot.node()));
+        emit(new NodeEffect.Remove(slot.node()));
     }
 
     void schedule(Slot slot) {
@@ -107,12 +107,12 @@ final class Slots {
         return byDeadline.first();
     }
 
-    void emit(Effect effect) {
+    void emit(NodeEffect effect) {
         effects.add(effect);
     }
 
-    List<Effect> takeEffects() {
-        List<Effect> taken = effects;
+    List<NodeEffect> takeEffects() {
+        List<NodeEffect> taken = effects;
         effects = new ArrayList<>();
         return taken;
     }

@@ -1,7 +1,7 @@
 package io.epmesh.epmd.registry;
 
-import io.epmesh.epmd.nodes.Effect;
-import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeEffect;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.protocol.Registration;
 import java.util.Optional;
@@ -32,16 +32,17 @@ public interface NodeHost {
 
     /// Finds a node's listening sockets and command-line flags. The table does not wait for them,
     /// so an implementation need not call `result`.
-    default void inspect(NodeRecord node, Consumer<Event> result) {}
+    default void inspect(NodeRecord node, Consumer<NodeEvent> result) {}
 
-    default void readSockets(Effect.ReadSockets request, Consumer<Event> result) {
+    default void readSockets(NodeEffect.ReadSockets request, Consumer<NodeEvent> result) {
         result.accept(
-                new Event.SocketsRead(request.node().name(), request.probe(), Optional.empty()));
+                new NodeEvent.SocketsRead(
+                        request.node().name(), request.probe(), Optional.empty()));
     }
 
     /// Connects to a node's port, and reports the reply. Only called for a node that [#mayProbe]
     /// allows.
-    default void dial(Effect.Dial dial, Consumer<Event> result) {
+    default void dial(NodeEffect.Dial dial, Consumer<NodeEvent> result) {
         throw new IllegalStateException("may not probe " + dial.node().name());
     }
 

@@ -2,8 +2,8 @@ package io.epmesh.epmd.registry;
 
 import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.nodes.Claim;
-import io.epmesh.epmd.nodes.Effect;
-import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeEffect;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.nodes.NodeTable;
@@ -43,7 +43,7 @@ public final class Registry {
 
     /// The steps of the table that have yet to run. Performing an effect may cause a new event,
     /// which waits here until the remaining effects of the current step are done.
-    private final Deque<Function<Now, List<Effect>>> steps = new ArrayDeque<>();
+    private final Deque<Function<Now, List<NodeEffect>>> steps = new ArrayDeque<>();
 
     private boolean isStepping;
     private boolean isClosed;
@@ -94,7 +94,7 @@ public final class Registry {
     public void claim(Alive2 request, InetAddress source, RegistrationHolder holder) {
         if (!hasGivenUp(request.name(), holder)) {
             handle(
-                    new Event.Claimed(
+                    new NodeEvent.Claimed(
                             new Claim(request, source, isInOtherNamespace(source), holder)));
         }
     }
@@ -112,17 +112,17 @@ public final class Registry {
         return !locality.isLocal(source, InetAddress.getLoopbackAddress());
     }
 
-    public void handle(Event event) {
+    public void handle(NodeEvent event) {
         run(now -> table.step(event, now));
     }
 
     /// Queues an event for the event loop. Any thread may call this.
-    public void post(Event event) {
+    public void post(NodeEvent event) {
         try {
             loop.execute(() -> {
                 for (Claim claim : table.underReview(event.name())) {
                     if (hasGivenUp(claim.name(), claim.holder())) {
-                        handle(new Event.Left(claim.name(), claim.holder()));
+                        handle(new NodeEvent.Left(claim.name(), claim.holder()));
                     }
                 }
                 handle(event);
@@ -139,7 +139,7 @@ public final class Registry {
     /// @param timeout how long to wait for replies to probes. A node whose recorded socket still
     ///   listens needs no probe, and so cannot time out
     /// @return the nodes that were not dropped
-    public List<NodeRecord> recover(List<Event.Recovered> nodes, Duration timeout)
+    public List<NodeRecord> recover(List<NodeEvent.Recovered> nodes, Duration timeout)
             throws InterruptedException {
         CountDownLatch checked = new CountDownLatch(1);
         loop.execute(() -> {
@@ -158,7 +158,7 @@ public final class Registry {
                 .getNow();
     }
 
-    private void run(Function<Now, List<Effect>> step) {
+    private void run(Function<Now, List<NodeEffect>> step) {
         if (isClosed) {
             return;
         }
@@ -201,13 +201,13 @@ public final class Registry {
         run(table::tick);
     }
 
-    private void perform(Effect effect) {
+    private void perform(NodeEffect effect) {
         switch (effect) {
-            case Effect.Grant(var holder, var node) -> tell(holder, () -> grant(holder, node));
-            case Effect.Refuse(var holder, var reason) ->
+            case NodeEffect.Grant(var holder, var node) -> tell(holder, () -> grant(holder, node));
+            case NodeEffect.Refuse(var holder, var reason) ->
                     tell(holder, () -> holder.refused(reason));
-            case Effect.Dismiss(var holder) -> holder.stopped();
-            case Effect.Put(var node) -> {
+            case NodeEffect.Dismiss(var holder) -> holder.stopped();
+            case NodeEffect.Put(var node) -> {
                 if (!host.put(node)) {
                     LOG.log(
                             Level.WARNING,
@@ -215,10 +215,10 @@ public final class Registry {
                             node.name());
                 }
             }
-            case Effect.Remove(var node) -> host.remove(node);
-            case Effect.Log(String message) ->
+            case NodeEffect.Remove(var node) -> host.remove(node);
+            case NodeEffect.Log(String message) ->
                     LOG.log(recovery == null ? Level.INFO : Level.DEBUG, message);
-            case Effect.CheckConnection check ->
+            case NodeEffect.CheckConnection check ->
                     check.holder()
                             .connection()
                             .ifPresentOrElse(
@@ -226,9 +226,9 @@ public final class Registry {
                                             halfOpen.check(
                                                     it, isHalfOpen -> checked(check, isHalfOpen)),
                                     () -> checked(check, false));
-            case Effect.Inspect(var node) -> host.inspect(node, this::post);
-            case Effect.ReadSockets request -> host.readSockets(request, this::post);
-            case Effect.Dial dial -> host.dial(dial, this::post);
+            case NodeEffect.Inspect(var node) -> host.inspect(node, this::post);
+            case NodeEffect.ReadSockets request -> host.readSockets(request, this::post);
+            case NodeEffect.Dial dial -> host.dial(dial, this::post);
         }
     }
 
@@ -246,16 +246,16 @@ public final class Registry {
         if (host.put(node)) {
             holder.granted(node.registration());
         } else {
-            handle(new Event.Left(node.name(), holder));
+            handle(new NodeEvent.Left(node.name(), holder));
             holder.refused(Refusal.FULL);
         }
     }
 
-    private void checked(Effect.CheckConnection check, boolean isHalfOpen) {
+    private void checked(NodeEffect.CheckConnection check, boolean isHalfOpen) {
         if (isHalfOpen) {
             check.holder().stopped();
         }
-        handle(new Event.StillHeld(check.name(), check.holder(), check.claimant()));
+        handle(new NodeEvent.StillHeld(check.name(), check.holder(), check.claimant()));
     }
 
     /// Ignores all further events. The server is about to close its connections, which must not be

@@ -1,7 +1,7 @@
 package io.epmesh.epmd.requests;
 
 import io.epmesh.epmd.admission.RequestCounters;
-import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.Refusal;
 import io.epmesh.epmd.nodes.RegistrationHolder;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
@@ -149,7 +149,7 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
     /// still waiting for its name gets a refusal.
     private void abort() {
         if (!isGranted && !ended) {
-            registry.handle(new Event.Left(alive.name(), this));
+            registry.handle(new NodeEvent.Left(alive.name(), this));
             refuse("the client sent more or closed while it waited");
         } else {
             end();
@@ -167,6 +167,6 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
         }
         ended = true;
         ChannelFuture _ = request.channel().close();
-        registry.handle(new Event.Left(alive.name(), this));
+        registry.handle(new NodeEvent.Left(alive.name(), this));
     }
 }

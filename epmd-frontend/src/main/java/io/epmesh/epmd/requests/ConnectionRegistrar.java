@@ -1,7 +1,7 @@
 package io.epmesh.epmd.requests;
 
 import io.epmesh.epmd.admission.Admission;
-import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.Refusal;
 import io.epmesh.epmd.nodes.RegistrationHolder;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
@@ -35,7 +35,7 @@ record ConnectionRegistrar(Channel channel, Admission admission, Registry regist
 
     @Override
     public void release(NodeName name, RegistrationHolder owner) {
-        registry.handle(new Event.Left(name, owner));
+        registry.handle(new NodeEvent.Left(name, owner));
     }
 
     private InetAddress source() {

@@ -3,7 +3,7 @@ package io.epmesh.epmd.requests;
 import io.epmesh.epmd.admission.Admission;
 import io.epmesh.epmd.admission.RequestCounters;
 import io.epmesh.epmd.admission.UnreadReplies;
-import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.NodeTable;
 import io.epmesh.epmd.protocol.EpmdRequest;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
@@ -236,7 +236,7 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
 
     private void stop(ChannelHandlerContext ctx, NodeName name) {
         boolean exists = table.node(name).isPresent();
-        registry.handle(new Event.Stopped(name));
+        registry.handle(new NodeEvent.Stopped(name));
         reply(ctx, exists ? Word.STOPPED : Word.NOEXIST);
     }
 

@@ -49,7 +49,7 @@ class ClaimRulesTest {
         Registration first = client(0xFFFF_FFFFL);
         nodes.release(first);
 
-        assertThat(Identity.of(first)).isEqualTo(Identity.verified("h", 0xFFFF_FFFFL));
+        assertThat(NodeIdentity.of(first)).isEqualTo(NodeIdentity.verified("h", 0xFFFF_FFFFL));
         assertThat(nodes.register("a").creation()).isEqualTo(SECONDS + 2);
     }
 
@@ -147,7 +147,7 @@ class ClaimRulesTest {
         nodes.release(former.granted.getFirst());
         Registration current = nodes.register("a");
 
-        nodes.step(new Event.Left(current.name(), former));
+        nodes.step(new NodeEvent.Left(current.name(), former));
 
         assertThat(nodes.table.active()).containsExactly(current);
     }

@@ -46,11 +46,11 @@ class ProbeRulesTest {
     @ParameterizedTest
     @CsvSource({"AT_ONCE, 1, 1", "ON_DEMAND, 0, 1", "AFTER_BOOT, 0, 0"})
     void firstProbe_startsWhenTheNodesFlagsAllow(FirstProbe when, int atOnce, int ifMissed) {
-        nodes.step(new Event.Inspected(A, nodes.register("a").id(), List.of(), when));
+        nodes.step(new NodeEvent.Inspected(A, nodes.register("a").id(), List.of(), when));
         assertThat(nodes.socketReads).hasSize(atOnce);
-        nodes.step(new Event.Missed(A));
+        nodes.step(new NodeEvent.Missed(A));
         assertThat(nodes.socketReads).hasSize(ifMissed);
-        nodes.step(new Event.Needed(A));
+        nodes.step(new NodeEvent.Needed(A));
         assertThat(nodes.socketReads).hasSize(1);
     }
 
@@ -126,7 +126,7 @@ class ProbeRulesTest {
 
         assertThat(checks).isBetween(10, 64);
         assertThat(a().state()).isEqualTo(RegistrationState.UNDECIDED);
-        nodes.step(new Event.Stopped(A));
+        nodes.step(new NodeEvent.Stopped(A));
         assertThat(nodes.table.node(A)).isEmpty();
     }
 

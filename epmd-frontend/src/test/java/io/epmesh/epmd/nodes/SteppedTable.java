@@ -22,8 +22,8 @@ public final class SteppedTable {
     static final String HERE = "127.0.0.1";
 
     public final NodeTable table;
-    final Deque<Effect.ReadSockets> socketReads = new ArrayDeque<>();
-    final Deque<Effect.Dial> dials = new ArrayDeque<>();
+    final Deque<NodeEffect.ReadSockets> socketReads = new ArrayDeque<>();
+    final Deque<NodeEffect.Dial> dials = new ArrayDeque<>();
     boolean mayProbe = true;
     Instant wall = Instant.ofEpochSecond(SECONDS);
     private long nanos;
@@ -36,7 +36,7 @@ public final class SteppedTable {
         table = new NodeTable(capacity, perSource, NodeTimes.GRACE, floor, _ -> mayProbe);
     }
 
-    void step(Event event) {
+    void step(NodeEvent event) {
         perform(table.step(event, new Now(nanos, wall)));
     }
 
@@ -46,26 +46,26 @@ public final class SteppedTable {
         perform(table.tick(new Now(nanos, wall)));
     }
 
-    private void perform(List<Effect> effects) {
-        for (Effect effect : effects) {
+    private void perform(List<NodeEffect> effects) {
+        for (NodeEffect effect : effects) {
             switch (effect) {
-                case Effect.Grant(var holder, var node) -> holder.granted(node.registration());
-                case Effect.Refuse(var holder, var reason) -> holder.refused(reason);
-                case Effect.Dismiss(var holder) -> holder.stopped();
-                case Effect.ReadSockets request -> socketReads.add(request);
-                case Effect.Dial dial -> dials.add(dial);
-                case Effect.Put _,
-                        Effect.Remove _,
-                        Effect.Log _,
-                        Effect.Inspect _,
-                        Effect.CheckConnection _ -> {}
+                case NodeEffect.Grant(var holder, var node) -> holder.granted(node.registration());
+                case NodeEffect.Refuse(var holder, var reason) -> holder.refused(reason);
+                case NodeEffect.Dismiss(var holder) -> holder.stopped();
+                case NodeEffect.ReadSockets request -> socketReads.add(request);
+                case NodeEffect.Dial dial -> dials.add(dial);
+                case NodeEffect.Put _,
+                        NodeEffect.Remove _,
+                        NodeEffect.Log _,
+                        NodeEffect.Inspect _,
+                        NodeEffect.CheckConnection _ -> {}
             }
         }
     }
 
     RecordingOwner claim(String name, PortInfo info, String source, RecordingOwner holder) {
         step(
-                new Event.Claimed(
+                new NodeEvent.Claimed(
                         new Claim(
                                 new Alive2(new NodeName(name), info),
                                 InetAddress.ofLiteral(source),
@@ -83,7 +83,7 @@ public final class SteppedTable {
     }
 
     public void release(Registration node) {
-        step(new Event.Left(node.name(), table.holder(node.name()).orElseThrow()));
+        step(new NodeEvent.Left(node.name(), table.holder(node.name()).orElseThrow()));
     }
 
     /// The record of a node `NAME@h` from before a restart of the peer, with port 1, the verified
@@ -102,7 +102,7 @@ public final class SteppedTable {
                 !source.equals(HERE),
                 RegistrationState.UNDECIDED,
                 Naming.NAMED,
-                Identity.verified("h", 77),
+                NodeIdentity.verified("h", 77),
                 OptionalLong.empty(),
                 Optional.empty());
     }
@@ -110,22 +110,22 @@ public final class SteppedTable {
     /// @param listeners the sockets at the node's port; pass none to simulate that they cannot be
     ///   seen
     void recover(NodeRecord node, Listener... listeners) {
-        step(new Event.Recovered(node, seen(listeners)));
+        step(new NodeEvent.Recovered(node, seen(listeners)));
     }
 
-    /// Answers the oldest pending [Effect.ReadSockets] with these sockets.
+    /// Answers the oldest pending [NodeEffect.ReadSockets] with these sockets.
     void see(Listener... listeners) {
-        Effect.ReadSockets request = socketReads.remove();
-        step(new Event.SocketsRead(request.node().name(), request.probe(), seen(listeners)));
+        NodeEffect.ReadSockets request = socketReads.remove();
+        step(new NodeEvent.SocketsRead(request.node().name(), request.probe(), seen(listeners)));
     }
 
     private static Optional<List<Listener>> seen(Listener... listeners) {
         return Optional.of(List.of(listeners)).filter(it -> !it.isEmpty());
     }
 
-    /// Answers the oldest pending [Effect.Dial].
+    /// Answers the oldest pending [NodeEffect.Dial].
     void reply(ProbeReply reply) {
-        Effect.Dial dial = dials.remove();
-        step(new Event.Replied(dial.node().name(), dial.probe(), reply));
+        NodeEffect.Dial dial = dials.remove();
+        step(new NodeEvent.Replied(dial.node().name(), dial.probe(), reply));
     }
 }

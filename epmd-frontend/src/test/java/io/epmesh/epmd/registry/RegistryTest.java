@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.RecordingDirectory;
 import io.epmesh.epmd.admission.EpmdLimits;
-import io.epmesh.epmd.nodes.Event;
-import io.epmesh.epmd.nodes.Identity;
+import io.epmesh.epmd.nodes.NodeEvent;
+import io.epmesh.epmd.nodes.NodeIdentity;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
 import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
@@ -65,7 +65,7 @@ class RegistryTest {
     }
 
     private void release(RecordingOwner owner) {
-        registry.handle(new Event.Left(A.name(), owner));
+        registry.handle(new NodeEvent.Left(A.name(), owner));
     }
 
     private void pass(long millis) {
@@ -184,13 +184,13 @@ class RegistryTest {
                 InetAddress.ofLiteral(isInOtherNamespace ? "203.0.113.9" : "127.0.0.1");
         Registration old = new Registration(0, A.name(), A.info(), 9, Instant.EPOCH, source);
         registry.handle(
-                new Event.Recovered(
+                new NodeEvent.Recovered(
                         new NodeRecord(
                                 old,
                                 isInOtherNamespace,
                                 RegistrationState.UNDECIDED,
                                 Naming.UNASKED,
-                                Identity.assumed(9),
+                                NodeIdentity.assumed(9),
                                 OptionalLong.empty(),
                                 Optional.empty()),
                         Optional.empty()));

@@ -2,7 +2,7 @@ package io.epmesh.epmd.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.RecordingOwner;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
 import io.epmesh.epmd.protocol.Extra;
@@ -47,8 +47,8 @@ class ResumeSecretTest {
         assertThat(successor.since()).isEqualTo(plain.since());
         assertThat(server.directory.events).hasSize(2).allMatch(it -> it.startsWith("registered"));
         assertThat(claimants).allMatch(it -> it.granted.isEmpty());
-        claimants.forEach(it -> server.registry.handle(new Event.Left(A.name(), it)));
-        server.registry.handle(new Event.Left(A.name(), session));
+        claimants.forEach(it -> server.registry.handle(new NodeEvent.Left(A.name(), it)));
+        server.registry.handle(new NodeEvent.Left(A.name(), session));
     }
 
     @Test
@@ -57,7 +57,7 @@ class ResumeSecretTest {
         RecordingOwner claimant = claim(Optional.of(""));
 
         assertThat(claimant.granted).isEmpty();
-        server.registry.handle(new Event.Left(A.name(), claimant));
+        server.registry.handle(new NodeEvent.Left(A.name(), claimant));
     }
 
     private Registration register(String extra) {

@@ -31,8 +31,8 @@ public interface Network extends AutoCloseable {
         send(to, message);
     }
 
-    /// Searches for more peers: sends to a few known addresses, such as seeds, at which no member
-    /// of the [#view] listens. Does nothing if no address is due for another attempt.
+    /// Searches for more peers: sends to a few known addresses, such as seeds, at which no peer of
+    /// the [#view] listens. Does nothing if no address is due for another attempt.
     ///
     /// @param message owned by the network from now on, must not be changed
     void sendToUnoccupied(byte[] message);

@@ -7,6 +7,6 @@ public interface RoundTrips {
     /// {@return the round trip to a peer, also if it is down; [#slowest] if none was measured}
     RoundTrip to(PeerId peer);
 
-    /// {@return the longest round trip to a member that is up}
+    /// {@return the longest round trip to a peer that is up}
     RoundTrip slowest();
 }

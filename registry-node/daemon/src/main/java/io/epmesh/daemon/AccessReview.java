@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Closes the client sessions and relay tunnels of hosts that are no longer peers, and the sessions
+/// Closes the client sessions and relay trunks of hosts that are no longer peers, and the sessions
 /// of those that are no longer mapped. Owned by the gossip thread.
 ///
-/// A change of the mesh key does not close tunnels, because nodes must stay connected during key
+/// A change of the mesh key does not close trunks, because nodes must stay connected during key
 /// rotation.
 final class AccessReview {
     private final PeerAddresses peers;

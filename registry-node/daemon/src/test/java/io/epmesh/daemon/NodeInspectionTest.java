@@ -11,8 +11,8 @@ import io.epmesh.core.local.NodeInspection;
 import io.epmesh.core.local.Nodes;
 import io.epmesh.core.local.SelfDescription;
 import io.epmesh.epmd.client.EpmdResult;
-import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.FirstProbe;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.names.PeerDescription;
@@ -84,8 +84,8 @@ class NodeInspectionTest {
     private FirstProbe inspect(int port) throws Exception {
         NodeRecord node = Nodes.held(Nodes.node(1, "a", port));
         nodes.put(node);
-        CompletableFuture<Event> result = new CompletableFuture<>();
+        CompletableFuture<NodeEvent> result = new CompletableFuture<>();
         new NodeInspection(scheduler, nodes, false).inspect(node, result::complete);
-        return ((Event.Inspected) result.get(HANG.toSeconds(), TimeUnit.SECONDS)).when();
+        return ((NodeEvent.Inspected) result.get(HANG.toSeconds(), TimeUnit.SECONDS)).when();
     }
 }

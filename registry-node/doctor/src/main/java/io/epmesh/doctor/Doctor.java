@@ -67,7 +67,7 @@ public record Doctor(Deadlines deadlines) {
         List<NodeEntry> nodes =
                 NaturalOrder.byNode(peer.names(Scope.LOCAL, Optional.empty()), NodeEntry::node);
         try (SystemInspector inspector = new SystemInspector(deadlines)) {
-            return new NodeTransports(relaysAll, new Owners(peer.peers()), inspector)
+            return new NodeTransports(relaysAll, new NodeOwners(peer.peers()), inspector)
                     .clearText(nodes);
         }
     }

@@ -66,7 +66,7 @@ final class HostCheck {
         new DotlessHosts(inspector, results).checkHost();
         if (occupant instanceof PortOccupant.Peer peer) {
             exposure(peer);
-            Owners owners = new Owners(peer.peers());
+            NodeOwners owners = new NodeOwners(peer.peers());
             results.attempt("conflict", new NameConflicts(port, owners, inspector, results)::run);
             results.attempt("mapping", () -> mappings(peer));
             results.attempt(

@@ -61,7 +61,7 @@ record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<N
 
     /// Whether the node's address is not one of its peer's, and may belong to a container.
     boolean hasContainerAddress() {
-        return entry.filter(new Owners(peers())::hasOtherAddress).isPresent()
+        return entry.filter(new NodeOwners(peers())::hasOtherAddress).isPresent()
                 && !isContainerRuledOut();
     }
 

@@ -18,7 +18,7 @@ import java.util.List;
 /// Finds refused nodes, and names that have several entries. Two running nodes with the same name
 /// are a failure. Other conflicts are only notes, because a mapping may be meant to win, and an
 /// orphaned node may have moved.
-record NameConflicts(int epmdPort, Owners owners, Inspector inspector, CheckResults results) {
+record NameConflicts(int epmdPort, NodeOwners owners, Inspector inspector, CheckResults results) {
     private static final String STEP = "conflict";
     private static final int MAX_LISTED = 5;
 

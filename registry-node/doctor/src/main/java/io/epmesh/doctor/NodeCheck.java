@@ -193,15 +193,15 @@ final class NodeCheck {
     /// Checks the route through the peers. If it fails and this host's peer dials the node itself,
     /// returns the node's own port, whose reply shows the reason.
     private Optional<InetSocketAddress> reportCarried(PortCheck ports) {
-        boolean isTunnelled = !isLocalNode && known.owner().anyMatch(it -> it.relayPort() != 0);
+        boolean isRelayed = !isLocalNode && known.owner().anyMatch(it -> it.relayPort() != 0);
         String advice =
                 "unless a cut is shown, the node may be suspended, or listen only on loopback (inet_dist_use_interface)"
-                        + (isTunnelled ? "; run this check where the node's own peer runs" : "");
+                        + (isRelayed ? "; run this check where the node's own peer runs" : "");
         CheckResult reached = ports.throughPeers(byClient.orElseThrow(), advice);
         results.add(reached);
         return onThisHost()
                 .or(() -> prober.byMesh().findFirst())
-                .filter(_ -> !reached.isOk() && !isTunnelled);
+                .filter(_ -> !reached.isOk() && !isRelayed);
     }
 
     /// Checks the port that epmd gives, unless it has been checked as the node's own.

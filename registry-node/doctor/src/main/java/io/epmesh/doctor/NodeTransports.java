@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 /// Finds out which nodes accept clear text, and from where.
 ///
 /// @param relaysAll whether this host's peer has `relay = all`
-record NodeTransports(boolean relaysAll, Owners owners, Inspector inspector) {
+record NodeTransports(boolean relaysAll, NodeOwners owners, Inspector inspector) {
     record Probed(NodeEntry entry, Transport transport) {}
 
     static boolean isRunning(NodeEntry node) {

@@ -14,7 +14,7 @@ import java.util.List;
 
 /// Finds nodes of this host that compete with its running peer for ports.
 record PortBaseCheck(
-        Configuration configuration, Owners owners, Inspector inspector, CheckResults results) {
+        Configuration configuration, NodeOwners owners, Inspector inspector, CheckResults results) {
     private static final String STEP = "port-base";
 
     void run() {

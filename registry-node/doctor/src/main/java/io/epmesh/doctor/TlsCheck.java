@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 /// Checks how the nodes of this host are protected: which of them speak clear text, and whether
 /// those with TLS can be reached.
 record TlsCheck(
-        Configuration configuration, Owners owners, Inspector inspector, CheckResults results) {
+        Configuration configuration, NodeOwners owners, Inspector inspector, CheckResults results) {
     /// The maximum number of nodes to probe. It applies separately to local and to remote nodes.
     private static final int MAX_NODES = 128;
 

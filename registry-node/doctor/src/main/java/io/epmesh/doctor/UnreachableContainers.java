@@ -13,7 +13,7 @@ import java.util.stream.Gatherers;
 /// Finds nodes in this host's containers that its relay cannot connect to. They can still dial
 /// others, which leaves a cluster partly connected.
 record UnreachableContainers(
-        int epmdPort, Owners owners, Inspector inspector, CheckResults results) {
+        int epmdPort, NodeOwners owners, Inspector inspector, CheckResults results) {
     private static final int MAX_NODES = 128;
 
     void run() {

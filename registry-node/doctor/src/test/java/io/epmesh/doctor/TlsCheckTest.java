@@ -76,7 +76,7 @@ class TlsCheckTest {
     void clearText_silentNode_isNamedAsUnchecked() {
         node("a@h1", HERE, "0.0.0.0", Transport.TLS);
         node("silent@h1", HERE, "0.0.0.0", Transport.UNKNOWN);
-        NodeTransports transports = new NodeTransports(false, new Owners(List.of()), inspector);
+        NodeTransports transports = new NodeTransports(false, new NodeOwners(List.of()), inspector);
         assertThat(transports.clearText(inspector.nodes(0, Scope.LOCAL)))
                 .extracting(CheckResult::text)
                 .singleElement()
@@ -189,7 +189,7 @@ class TlsCheckTest {
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
-        new TlsCheck(configuration, new Owners(List.of()), inspector, results).run();
+        new TlsCheck(configuration, new NodeOwners(List.of()), inspector, results).run();
         return results.all();
     }
 }

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// @param gossipAddress `host:port`
 /// @param hosts the host parts that its nodes' names may have; the first is canonical
 /// @param advertise where its nodes are reached: address literals, at least one
-/// @param relayPort the relay's tunnel port, on the host of `gossipAddress`; 0 without a relay
+/// @param relayPort the relay's trunk port, on the host of `gossipAddress`; 0 without a relay
 /// @param asksNodes whether peers may connect to its Erlang nodes to probe them
 /// @param addresses the host's IP addresses, if `hosts` was configured and so may lack them
 /// @param sameNamePeers the peers on other hosts that have the same canonical host name. They have

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A path that silently drops large packets, as a tunnel with a wrong MTU does.
+/// A path that silently drops large packets, as a trunk with a wrong MTU does.
 final class LargePacketsTest {
     private static final String CAUSE = "large packets are lost";
 

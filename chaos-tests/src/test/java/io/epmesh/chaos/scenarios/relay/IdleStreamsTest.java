@@ -67,12 +67,12 @@ final class IdleStreamsTest {
             sendAround("the network is cut", 1_600, () -> hosts.cut(h1, h2), hosts::heal);
 
             throughout(IDLE, this::checkConnected);
-            dropState(h1, tunnelPorts(h1));
+            dropState(h1, trunkPorts(h1));
             sendAfterDrop("a NAT forgets all connections", 3_400);
 
             throughout(IDLE, this::checkConnected);
             h1.dropNothing();
-            dropState(h1, tunnelPorts(h1).subList(0, 1));
+            dropState(h1, trunkPorts(h1).subList(0, 1));
             sendAfterDrop("a NAT forgets one connection", 5_500);
             pauses.assertAll();
         }
@@ -166,8 +166,8 @@ final class IdleStreamsTest {
         return System.currentTimeMillis();
     }
 
-    /// The local ports of the host's tunnel connections, one for each stream.
-    private static List<String> tunnelPorts(Host host) {
+    /// The local ports of the host's trunk connections, one for each stream.
+    private static List<String> trunkPorts(Host host) {
         String list =
                 "ss -Htn state established dport = :%d | awk '{ print $3 }' | sed 's/.*://'"
                         .formatted(RELAY_PORT);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /// Relayed connections (cables) whose receivers do not read must not exhaust the peer's memory. If
 /// each buffered 64 KiB, this peer would have none left for commands. The cables enter through a
-/// relay listener, a forwarded port and a TLS tunnel from another peer.
+/// relay listener, a forwarded port and a TLS trunk from another peer.
 final class StalledCablesTest {
     private static final int CABLES = Integer.getInteger("epmesh.stalled.cables", 1_000);
     private static final String HEAP = System.getProperty("epmesh.stalled.heap", "40m");

@@ -103,7 +103,7 @@ public final class AddressBook {
         }
     }
 
-    /// Stops looking for a peer that has left the mesh. Its address stays if another member listens
+    /// Stops looking for a peer that has left the mesh. Its address stays if another peer listens
     /// there, and returns if the peer joins again.
     public synchronized void left(PeerId peer, long incarnation, InetSocketAddress listened) {
         forgetUnlessMember(List.of(listened, depart(peer, incarnation, listened)));
@@ -147,7 +147,7 @@ public final class AddressBook {
 
     /// Stops looking for forgotten peers whose addresses have refused this peer's key, and so
     /// belong to another mesh by now. Other addresses stay, because either side may have a wrong
-    /// key. While this peer is not alone, those without a known member are retried rarely and only
+    /// key. While this peer is not alone, those without a known peer are retried rarely and only
     /// for a week.
     synchronized void refusedKey(Set<InetSocketAddress> addresses) {
         retries.refusedKey(addresses.stream().filter(it -> !hasMemberAt(it)).toList());
@@ -159,7 +159,7 @@ public final class AddressBook {
                         .toList());
     }
 
-    /// Stops looking at those of the addresses where no known member listens.
+    /// Stops looking at those of the addresses where no known peer listens.
     private void forgetUnlessMember(Collection<InetSocketAddress> addresses) {
         for (InetSocketAddress address : addresses) {
             if (met.contains(address) && !hasMemberAt(address)) {
@@ -215,7 +215,7 @@ public final class AddressBook {
                 .findFirst();
     }
 
-    /// Sets the members that count as running.
+    /// Sets the peers that count as running.
     ///
     /// @param members without this peer
     public synchronized void view(Set<PeerId> members) {
@@ -228,7 +228,7 @@ public final class AddressBook {
                 .forEach(this::wasAlive);
     }
 
-    /// The other members that count as running.
+    /// The other peers that count as running.
     public synchronized Set<PeerId> living() {
         return living;
     }
@@ -240,7 +240,7 @@ public final class AddressBook {
         retries.offer(source, addresses);
     }
 
-    /// Sets each seed's alternative address: the same host at another port. If a member listens at
+    /// Sets each seed's alternative address: the same host at another port. If a peer listens at
     /// either address, neither is tried.
     synchronized void alternatives(Map<InetSocketAddress, InetSocketAddress> bySeed) {
         retries.alternatives(bySeed);
@@ -254,7 +254,7 @@ public final class AddressBook {
     }
 
     /// The addresses where peers were met, to be stored for the next start. They are ordered by
-    /// when their peers were last alive, so those of the living members come last.
+    /// when their peers were last alive, so those of the living peers come last.
     public synchronized SequencedSet<InetSocketAddress> met() {
         SequencedSet<InetSocketAddress> ordered = new LinkedHashSet<>(met);
         met.stream().filter(occupied()::contains).forEach(ordered::addLast);

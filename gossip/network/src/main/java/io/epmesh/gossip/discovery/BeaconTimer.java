@@ -3,7 +3,7 @@ package io.epmesh.gossip.discovery;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/// Decides when a peer sends a beacon. One beacon is enough for a whole mesh: each member waits a
+/// Decides when a peer sends a beacon. One beacon is enough for a whole mesh: each peer waits a
 /// random time, and restarts its timer when it receives the beacon of another, as in Trickle (RFC
 /// 6206). So the number of beacons does not grow with the mesh, and partitions still find each
 /// other. Not thread-safe.
@@ -37,7 +37,7 @@ final class BeaconTimer {
         return queriesLeft > 0;
     }
 
-    /// This peer or another member of its mesh has sent a beacon.
+    /// This peer or another of its mesh has sent a beacon.
     void beaconSent(long now) {
         queriesLeft = Math.max(0, queriesLeft - 1);
         lastBeaconAt = now;

@@ -45,7 +45,7 @@ public final class Beacons implements AutoCloseable {
 
     /// Callbacks into the mesh, called on the thread `gossip-beacon`.
     ///
-    /// @param isMember whether a peer is a living member
+    /// @param isMember whether a peer is a living peer
     /// @param heard receives the addresses of recent beacons
     public record Mesh(Predicate<PeerId> isMember, Consumer<List<InetSocketAddress>> heard) {}
 

@@ -18,19 +18,19 @@ import java.util.stream.Stream;
 
 /// Decides at which of an [AddressBook]'s addresses to look for more peers, and when.
 ///
-/// An address is *unoccupied* while no living member listens there. Such addresses are retried
+/// An address is *unoccupied* while no living peer listens there. Such addresses are retried
 /// periodically. That joins a mesh, heals a partition of any length, and finds a host that was
 /// reinstalled. Each source of addresses (a seed list, a DNS name and so on) has its own budget of
 /// attempts in each round, which is one call of [#due]. So a source full of dead entries delays no
 /// other source.
 ///
-/// In a large mesh, the search for a lost member is left to the peers that were sending to it. The
+/// In a large mesh, the search for a lost peer is left to the peers that were sending to it. The
 /// host of a peer that is only paused accepts every connection, and the peer has to answer all
 /// those handshakes when it resumes. Partitions still heal, because every partition separates some
 /// peers that were neighbours.
 final class RetrySchedule {
-    /// How many addresses of the most recently lost members are retried forever, like seeds. The
-    /// addresses of other lost members are retried rarely and only for a week, since a fleet of
+    /// How many addresses of the most recently lost peers are retried forever, like seeds. The
+    /// addresses of other lost peers are retried rarely and only for a week, since a fleet of
     /// containers leaves thousands behind.
     static final int RETRIED_FOREVER = 6;
 
@@ -43,7 +43,7 @@ final class RetrySchedule {
     /// this number.
     private static final int PAUSE_SHARE = 8;
 
-    /// A whole mesh tries the address of a lost member about as often as this many peers would.
+    /// A whole mesh tries the address of a lost peer about as often as this many peers would.
     private static final int SEARCHERS = 8;
 
     /// How long the schedule remembers that a message was sent to an address. Within this time a
@@ -60,17 +60,17 @@ final class RetrySchedule {
     /// attempt. Alternating between the ports would double the time that a partition needs to heal.
     private static final int ATTEMPTS_PER_ALTERNATIVE = 3;
 
-    /// This peer's relation to the member that listened at an address that is now unoccupied.
+    /// This peer's relation to the peer that listened at an address that is now unoccupied.
     private enum Role {
-        /// This peer was sending to the member when the member was lost. Only a few peers have this
+        /// This peer was sending to the peer when the peer was lost. Only a few peers have this
         /// role.
         NEIGHBOUR,
 
-        /// This peer saw the member go down but was not sending to it, so it can leave the search
-        /// to the member's neighbours.
+        /// This peer saw the peer go down but was not sending to it, so it can leave the search to
+        /// the peer's neighbours.
         BYSTANDER,
 
-        /// This peer did not see a member go down at the address. It cannot leave the search to the
+        /// This peer did not see a peer go down at the address. It cannot leave the search to the
         /// peers that did, since they may have stopped.
         UNRELATED
     }
@@ -113,7 +113,7 @@ final class RetrySchedule {
 
     /// @param met a view of the addresses where peers were met, the most recently alive last
     /// @param giveUp removes an address from those
-    /// @param living the number of other members that count as running
+    /// @param living the number of other peers that count as running
     RetrySchedule(
             Set<InetSocketAddress> met,
             Consumer<InetSocketAddress> giveUp,
@@ -188,10 +188,10 @@ final class RetrySchedule {
         return Math.max(minPause(search.address), pause(search, MAX_PAUSE, now));
     }
 
-    /// The minimum pause between attempts at a seed. For a seed that was a member, the pause grows
-    /// with the mesh: all peers lose the seed at the same moment, and if each retried quickly, all
-    /// would connect to it when it restarts. The pause is capped in a mesh of any size, since this
-    /// peer may be the only one that can reach the seed.
+    /// The minimum pause between attempts at a seed. For a seed where a known peer listened, the
+    /// pause grows with the mesh: all peers lose the seed at the same moment, and if each retried
+    /// quickly, all would connect to it when it restarts. The pause is capped in a mesh of any
+    /// size, since this peer may be the only one that can reach the seed.
     private long minPause(InetSocketAddress seed) {
         return met.contains(seed) ? Math.min(share() * MIN_PAUSE, MAX_PAUSE) : MIN_PAUSE;
     }
@@ -202,7 +202,7 @@ final class RetrySchedule {
         return Math.max(1, living.getAsInt() / SEARCHERS);
     }
 
-    /// The factor for a peer in this role. Neighbours do not lengthen their pauses, since a member
+    /// The factor for a peer in this role. Neighbours do not lengthen their pauses, since a peer
     /// has few neighbours in a mesh of any size.
     private int share(Role role) {
         return role == Role.NEIGHBOUR ? 1 : share();
@@ -236,7 +236,7 @@ final class RetrySchedule {
     }
 
     /// Filters out the addresses whose search this peer leaves to other peers for now. A bystander
-    /// still tries each address occasionally, since its path to the member may recover before the
+    /// still tries each address occasionally, since its path to the peer may recover before the
     /// neighbours' paths do. In a small mesh or partition, all peers search.
     private List<Search> ours(List<Search> candidates, long now) {
         int share = share();

@@ -347,7 +347,7 @@ public final class DefaultNetwork implements MeshNetwork {
         }
     }
 
-    /// Applies new keys and views while this peer is a member. Returns on [#close], or when its
+    /// Applies new keys and views while this peer is in the mesh. Returns on [#close], or when its
     /// address has changed.
     private void serve(
             NetworkSettings.Place place,

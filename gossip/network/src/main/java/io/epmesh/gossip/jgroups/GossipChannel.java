@@ -81,7 +81,7 @@ final class GossipChannel implements AutoCloseable {
         };
     }
 
-    /// Passes the current members to the discovery protocols.
+    /// Passes the current peers to the discovery protocols.
     void refresh() {
         if (!pollers.isEmpty()) {
             top.installView();

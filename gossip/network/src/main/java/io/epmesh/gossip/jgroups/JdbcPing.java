@@ -148,7 +148,7 @@ final class JdbcPing extends JDBC_PING2 implements SharedList.Store {
     }
 
     /// Writes changed rows and deletes expired rows. A peer that resigns as coordinator passes no
-    /// members and so writes nothing: the remaining coordinator corrects that peer's row.
+    /// peers and so writes nothing: the remaining coordinator corrects that peer's row.
     @Override
     public void update(List<PingData> members, Set<Address> expired) throws IOException {
         List<PingData> changed = SharedList.missing(members, rows);

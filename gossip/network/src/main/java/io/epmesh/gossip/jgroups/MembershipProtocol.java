@@ -16,7 +16,7 @@ import org.jgroups.stack.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /// The top of the JGroups stack, where `GMS` would be. It connects our own membership to the
-/// protocols below: messages go both ways, and its members go down as a view. Views are local, so
+/// protocols below: messages go both ways, and its peers go down as a view. Views are local, so
 /// installing one sends nothing. Messages come up on the event loop.
 final class MembershipProtocol extends Protocol {
     private final AddressBook book;
@@ -29,7 +29,7 @@ final class MembershipProtocol extends Protocol {
         this.listener = listener;
     }
 
-    /// Passes the living members down the stack, with this peer as the view's creator.
+    /// Passes the living peers down the stack, with this peer as the view's creator.
     void installView() {
         Stream<Address> others =
                 book.living().stream()

@@ -22,21 +22,20 @@ import org.jgroups.protocols.PingData;
 import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the list of a mesh's members in a store that all of them share, and finds other peers
-/// there.
+/// Keeps the list of a mesh's peers in a store that all of them share, and finds other peers there.
 ///
 /// As in JGroups, one member is the *coordinator* and writes the whole view. Views are local here,
-/// so the store decides which member that is: a peer that finds no coordinator among its members
-/// takes over, and of several coordinators the lowest address stays. So every partition lists
-/// itself and reads the others often. The remaining members only check now and then that they still
-/// have a coordinator.
+/// so the store decides which peer that is: a peer that finds no coordinator in its view takes
+/// over, and of several coordinators the lowest address stays. So every partition lists itself and
+/// reads the others often. The remaining peers only check now and then that they still have a
+/// coordinator.
 ///
 /// Owned by the calls of [#find].
 final class SharedList implements Source {
     /// A store is read up to this many entries.
     static final int MAX_ENTRIES = 20_000;
 
-    /// How long a peer that is not a member stays in the list. If that peer is running, it has
+    /// How long a peer that is not in the view stays in the list. If that peer is running, it has
     /// joined by then, or adds itself again.
     static final Duration EXPIRY = Duration.ofSeconds(30);
 
@@ -50,11 +49,11 @@ final class SharedList implements Source {
     static final String ADDRESS_PATTERN =
             "((%s[.]){3}%s|([0-9a-f]{1,4}:){7}[0-9a-f]{1,4}):%s".formatted(OCTET, OCTET, PORT);
 
-    /// How many polling intervals a member that is not the coordinator waits between reads of the
+    /// How many polling intervals a peer that is not the coordinator waits between reads of the
     /// store.
     private static final int FOLLOWER_INTERVALS = 6;
 
-    /// In a large mesh members check more rarely, so that about this many check in each interval.
+    /// In a large mesh peers check more rarely, so that about this many check in each interval.
     private static final int READERS = 25;
 
     /// Where the list is kept: a discovery protocol of JGroups, which supplies the format.
@@ -86,7 +85,7 @@ final class SharedList implements Source {
     private volatile @Nullable Address coordinator;
     private Map<Address, Long> nonMemberSince = Map.of();
 
-    /// @param view returns the current members, with this peer as the view's creator
+    /// @param view returns the current peers, with this peer as the view's creator
     SharedList(Store store, Supplier<View> view, LongSupplier nanoTime) {
         this.store = store;
         this.view = view;
@@ -109,7 +108,7 @@ final class SharedList implements Source {
                 current.size() / READERS);
     }
 
-    /// Returns the listed peers that are not members. The newest come first, since old ones are
+    /// Returns the listed peers that are not in the view. The newest come first, since old ones are
     /// more likely dead.
     @Override
     public Found find() throws IOException {

@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 /// `join = srv:NAME`: JGroups' `DNS_PING`, for SRV records. Owned by the calls of [#find].
 ///
 /// In each round JGroups would resolve every record's host and send it a request, at a cost that
-/// grows with the mesh. Here hosts are resolved only until a member of the view listens there, and
+/// grows with the mesh. Here hosts are resolved only until a peer of the view listens there, and
 /// the [AddressBook] paces the requests.
 final class SrvPing extends DNS_PING implements Source {
     private static final int LOOKUPS_PER_ROUND = 8;
 
-    /// About this many members of a mesh query DNS in each interval.
+    /// About this many peers of a mesh query DNS in each interval.
     private static final int READERS = 10;
 
     /// The priority and the weight of a record are ignored.
@@ -82,7 +82,7 @@ final class SrvPing extends DNS_PING implements Source {
     }
 
     /// Polls less often in a larger mesh: the DNS answer grows with the mesh, and it is enough if
-    /// one member finds a new peer.
+    /// one peer finds a new peer.
     @Override
     public int intervals() {
         return Math.max(1, view.size() / READERS);

@@ -75,7 +75,7 @@ class AddressBookTest {
         book.learn(two, 1, B);
         book.view(Set.of(ONE, two));
         book.view(Set.of(two));
-        book.learn(new PeerId(0, 3), 1, place(9)); // another peer reports a dead member
+        book.learn(new PeerId(0, 3), 1, place(9)); // another peer reports a dead peer
 
         assertThat(book.met()).containsExactly(place(9), place(7), place(8), A, B);
     }
@@ -294,7 +294,7 @@ class AddressBookTest {
         assertThat(tried(900)).hasSizeBetween(4, 10);
     }
 
-    /// A peer that is cut off loses the members one after the other.
+    /// A peer that is cut off loses the peers one after the other.
     @Test
     void dueAddresses_lostMemberLeftToOthers_isTriedOnceFewPeersRemain() {
         meetAmong(800);
@@ -304,7 +304,7 @@ class AddressBookTest {
         assertThat(tried(10)).contains(A);
     }
 
-    /// The peers that were neighbours of a lost member may all have restarted.
+    /// The peers that were neighbours of a lost peer may all have restarted.
     @Test
     void dueAddresses_addressFromAnEarlierIncarnation_isNotLeftToOthers() {
         book.remember(List.of(A));
@@ -322,7 +322,7 @@ class AddressBookTest {
         }
     }
 
-    /// Makes `ONE`, at `A`, a living member besides so many others.
+    /// Makes `ONE`, at `A`, a living peer besides so many others.
     private void meetAmong(int others) {
         Set<PeerId> living = new HashSet<>(members(others));
         living.add(ONE);

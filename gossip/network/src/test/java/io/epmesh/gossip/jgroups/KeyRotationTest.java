@@ -130,7 +130,7 @@ class KeyRotationTest {
     }
 
     /// A new key must not close the open connections at once. On a busy host their replacements can
-    /// time out, and members would be lost meanwhile.
+    /// time out, and peers would be lost meanwhile.
     @Tag("integration")
     @Test
     void rotation_whileHandshakesStall_keepsTheOldConnections() throws Exception {

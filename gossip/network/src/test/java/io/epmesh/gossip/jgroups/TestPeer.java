@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// A peer that records its network's events, and lets a test wait for them. It runs a simplified
-/// membership protocol: another peer is a member from its first message until its host refuses a
+/// membership protocol: another peer counts as up from its first message until its host refuses a
 /// connection. There are no timeouts, since the machine may be busy. Thread-safe.
 final class TestPeer implements Network.Listener, AutoCloseable {
     private static final long HELLO_MILLIS = 20;
@@ -69,7 +69,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         var _ = talker.scheduleWithFixedDelay(this::talk, 0, HELLO_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /// Sends the list of members to all known peers, and to any peer at a seed.
+    /// Sends the list of peers to all known peers, and to any peer at a seed.
     synchronized void talk() {
         if (network.localAddress().isEmpty()) {
             return;
@@ -98,8 +98,8 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         }
     }
 
-    /// Handles a member list. Its first entry is the sender, which becomes a member. The other
-    /// peers are contacted, and become members once they answer.
+    /// Handles a peer list. Its first entry is the sender, which then counts as up. The other peers
+    /// are contacted, and count as up once they answer.
     private void hear(String hello) {
         List<String> lines = List.of(hello.substring(HELLO.length()).split(",", -1));
         for (String line : lines) {
@@ -230,7 +230,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         return List.copyOf(missed);
     }
 
-    /// The longest time between two hellos of a member.
+    /// The longest time between two hellos of a peer.
     synchronized Duration longestGap() {
         return Duration.ofNanos(longestGap);
     }
@@ -270,7 +270,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         notifyAll();
     }
 
-    /// Waits until this peer has `count` members, including itself.
+    /// Waits until this peer has `count` peers, including itself.
     TestPeer awaitMembers(int count) throws InterruptedException, TimeoutException {
         await("view of " + count, peer -> peer.members.size() == count);
         return this;

@@ -9,12 +9,12 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.StateVersion;
-import io.epmesh.gossip.membership.MemberState;
+import io.epmesh.gossip.membership.PeerState;
 import io.epmesh.gossip.wire.Fingerprint;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnerState;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.VerificationResult;
 import java.util.HashSet;
 import java.util.Map;
@@ -73,9 +73,8 @@ public final class Owner {
     public Owner copy(long now) {
         Owner copy = new Owner(id, now);
         copy.announce(stateVersion);
-        copy.replace(
-                new OwnerState(memberSummary(Set.of(), 0), entries(), VerificationResult.NONE));
-        copy.follow(new MemberState.Alive(heartbeat));
+        copy.replace(new OwnerState(peerSummary(Set.of(), 0), entries(), VerificationResult.NONE));
+        copy.follow(new PeerState.Alive(heartbeat));
         return copy;
     }
 
@@ -164,12 +163,11 @@ public final class Owner {
 
     /// Replaces the entries with a newer version. Returns the changed keys.
     Set<Key> replace(OwnerState state) {
-        MemberSummary memberSummary = state.memberSummary();
-        boolean isEmpty =
-                memberSummary.stateVersion().isLeft() || memberSummary.is(Mark.QUARANTINED);
+        PeerSummary peerSummary = state.peerSummary();
+        boolean isEmpty = peerSummary.stateVersion().isLeft() || peerSummary.is(Mark.QUARANTINED);
         Set<Key> changed =
                 advanceTo(
-                        memberSummary.stateVersion(),
+                        peerSummary.stateVersion(),
                         OwnerEntries.of(isEmpty ? Map.of() : state.entries()));
         quarantined |= isEmpty && !stateVersion.isLeft();
         lastDescription = state.description().length() > 0 ? state.description() : lastDescription;
@@ -214,7 +212,7 @@ public final class Owner {
 
     /// Applies the owner's membership state. An orphaned owner becomes living only when its newest
     /// entries have arrived, so that names which it removed meanwhile never come back.
-    void follow(MemberState state) {
+    void follow(PeerState state) {
         heartbeat = state.heartbeat();
         boolean isCurrent = !isBehind() && heartbeat.incarnation() == stateVersion.incarnation();
         living = state.isUp() && (living || (isOrphaned() && isCurrent));
@@ -234,13 +232,13 @@ public final class Owner {
 
     /// The summary of this owner that is sent to other peers. Membership supplies the status marks
     /// and the time since the owner was last heard.
-    public MemberSummary memberSummary(Set<Mark> marks, long ageNanos) {
+    public PeerSummary peerSummary(Set<Mark> marks, long ageNanos) {
         long age = Math.max(0, ageNanos / 1_000_000);
         VerificationResult brief = verification.withoutCheckResults();
-        MemberSummary memberSummary =
-                new MemberSummary(
+        PeerSummary peerSummary =
+                new PeerSummary(
                         id, stateVersion, marks, heartbeat, announced.version(), age, brief);
-        return quarantined ? memberSummary.with(Mark.QUARANTINED) : memberSummary;
+        return quarantined ? peerSummary.with(Mark.QUARANTINED) : peerSummary;
     }
 
     OwnerView view() {

@@ -9,12 +9,12 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.StateVersion;
-import io.epmesh.gossip.membership.MemberState.Left;
-import io.epmesh.gossip.membership.Members;
+import io.epmesh.gossip.membership.KnownPeers;
+import io.epmesh.gossip.membership.PeerState.Left;
 import io.epmesh.gossip.wire.Arrival;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnerState;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.VerificationResult;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -28,15 +28,15 @@ import java.util.function.Supplier;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// The entries of this peer and of every member. Owned by the gossip thread.
+/// The entries of this peer and of every other. Owned by the gossip thread.
 public final class Owners {
     private static final Logger LOG = System.getLogger(Owners.class.getName());
 
-    private final Members members;
+    private final KnownPeers knownPeers;
     private final OwnEntries own;
     private final Publisher publisher;
 
-    /// Invariant: has one owner for each member, sorted by id.
+    /// Invariant: has one owner for each peer, sorted by id.
     private final Map<PeerId, Owner> others;
 
     /// Invariant: the sum of the fingerprints of the owners in `others`.
@@ -47,34 +47,34 @@ public final class Owners {
     private final Set<Owner> behind = new LinkedHashSet<>();
 
     public Owners(PeerId self, long incarnation) {
-        this(new Members(self), incarnation, HashTreePMap.empty(), new TreeMap<>(), 0);
+        this(new KnownPeers(self), incarnation, HashTreePMap.empty(), new TreeMap<>(), 0);
     }
 
     /// Starts with other peers that are known already, as in a simulation.
     ///
     /// @param published the view of each owner that readers have seen
-    /// @param others one owner for each member, sorted by id
+    /// @param others one owner for each peer, sorted by id
     /// @param othersFingerprint the sum of their fingerprints
     public Owners(
-            Members members,
+            KnownPeers knownPeers,
             long incarnation,
             PMap<PeerId, Snapshot.OwnerView> published,
             Map<PeerId, Owner> others,
             long othersFingerprint) {
-        this.members = members;
+        this.knownPeers = knownPeers;
         this.own = new OwnEntries(incarnation);
-        this.publisher = new Publisher(members.self(), published);
+        this.publisher = new Publisher(knownPeers.self(), published);
         this.others = others;
         this.othersFingerprint = othersFingerprint;
-        members.listen((id, _, now) -> follow(id, now));
+        knownPeers.listen((id, _, now) -> follow(id, now));
     }
 
-    public Members members() {
-        return members;
+    public KnownPeers knownPeers() {
+        return knownPeers;
     }
 
     public PeerId self() {
-        return members.self();
+        return knownPeers.self();
     }
 
     public OwnEntries own() {
@@ -104,7 +104,7 @@ public final class Owners {
 
     /// Owners that are up, and announced newer entries than are known here.
     public Collection<Owner> behind() {
-        behind.removeIf(owner -> !owner.isBehind() || !members.state(owner.id()).isUp());
+        behind.removeIf(owner -> !owner.isBehind() || !knownPeers.state(owner.id()).isUp());
         return behind;
     }
 
@@ -120,13 +120,13 @@ public final class Owners {
     ///
     /// @return whether its entries were newer
     public boolean take(Owner owner, OwnerState state, long now) {
-        StateVersion newer = state.memberSummary().stateVersion();
+        StateVersion newer = state.peerSummary().stateVersion();
         boolean isNewer = newer.isAfter(owner.stateVersion());
         if (isNewer) {
             update(owner, () -> owner.replace(state));
         }
         if (isNewer && newer.isLeft()) {
-            members.merge(owner.id(), new Left(new Heartbeat(newer.incarnation(), 0)), now);
+            knownPeers.merge(owner.id(), new Left(new Heartbeat(newer.incarnation(), 0)), now);
         }
         if (newer.equals(owner.stateVersion())) {
             applyVerification(owner, state.verification());
@@ -161,8 +161,8 @@ public final class Owners {
 
     /// Removes an owner's entries for good, unless it returns with a new incarnation.
     public void forget(Owner owner, long now) {
-        MemberSummary left =
-                new MemberSummary(owner.id(), owner.stateVersion().left(), owner.heartbeat());
+        PeerSummary left =
+                new PeerSummary(owner.id(), owner.stateVersion().left(), owner.heartbeat());
         take(owner, new OwnerState(left, Map.of(), VerificationResult.NONE), now);
     }
 
@@ -171,7 +171,7 @@ public final class Owners {
         OwnerView before = owner.view();
         othersFingerprint -= owner.fingerprint();
         Set<Key> keys = change.get();
-        owner.follow(members.state(owner.id()));
+        owner.follow(knownPeers.state(owner.id()));
         othersFingerprint += owner.fingerprint();
         OwnerView after = owner.view();
         if (!after.stateVersion().equals(before.stateVersion())) {
@@ -199,7 +199,7 @@ public final class Owners {
     }
 
     private void follow(PeerId id, long now) {
-        if (members.find(id).isPresent()) {
+        if (knownPeers.find(id).isPresent()) {
             update(others.computeIfAbsent(id, _ -> new Owner(id, now)), Set::of);
         } else {
             Owner reaped = requireNonNull(others.remove(id));

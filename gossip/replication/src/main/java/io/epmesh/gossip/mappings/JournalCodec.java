@@ -3,9 +3,9 @@ package io.epmesh.gossip.mappings;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
-import io.epmesh.gossip.wire.MappingCodec;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message.WriterState;
+import io.epmesh.gossip.wire.StoredMappingCodec;
 import java.util.List;
 
 /// The format of the journal's records: a type byte, then writes or states as in gossip messages.
@@ -18,13 +18,13 @@ public final class JournalCodec {
 
     public static byte[] writes(List<MappingWrite> writes) {
         FieldWriter out = new FieldWriter().u8(WRITES);
-        MappingCodec.writes(out, writes);
+        StoredMappingCodec.writes(out, writes);
         return out.toArray();
     }
 
     public static byte[] states(List<WriterState> states) {
         FieldWriter out = new FieldWriter().u8(STATES);
-        MappingCodec.states(out, states);
+        StoredMappingCodec.states(out, states);
         return out.toArray();
     }
 
@@ -44,8 +44,8 @@ public final class JournalCodec {
     private static Mappings replay(Mappings before, FieldReader in) {
         int type = in.u8("type");
         return switch (type) {
-            case WRITES -> before.take(MappingCodec.writes(in), _ -> {}, (_, _) -> {});
-            case STATES -> before.merge(MappingCodec.states(in), _ -> {});
+            case WRITES -> before.take(StoredMappingCodec.writes(in), _ -> {}, (_, _) -> {});
+            case STATES -> before.merge(StoredMappingCodec.states(in), _ -> {});
             default ->
                     throw new MalformedException(
                             "journal record type: %d (expected: 1, 2)".formatted(type));

@@ -2,7 +2,7 @@ package io.epmesh.gossip.membership;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.wire.Message;
-import io.epmesh.gossip.wire.Message.MemberSummary;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Outbox;
 import java.util.Collections;
@@ -26,7 +26,7 @@ public final class Broadcast {
     /// that get the update from elsewhere.
     private final Map<Message, Set<PeerId>> pendingUpdates = new LinkedHashMap<>();
 
-    /// For each receiver, the members to report on.
+    /// For each receiver, the peers to report on.
     private final Map<PeerId, Set<PeerId>> reports = new TreeMap<>();
 
     Broadcast(Neighbours neighbours, Outbox outbox) {
@@ -43,7 +43,7 @@ public final class Broadcast {
     }
 
     /// Records that `sender` has sent this peer a copy of a queued message. The message is then not
-    /// forwarded to the sender, nor to the members that the sender forwards to.
+    /// forwarded to the sender, nor to the peers that the sender forwards to.
     public void arrived(Message message, PeerId sender) {
         Set<PeerId> receivers = pendingUpdates.get(message);
         if (receivers != null) {
@@ -79,9 +79,9 @@ public final class Broadcast {
     }
 
     /// Sends each receiver its reports in one message.
-    void flushReports(Function<PeerId, Optional<MemberSummary>> summaries) {
+    void flushReports(Function<PeerId, Optional<PeerSummary>> summaries) {
         reports.forEach((to, subjects) -> {
-            List<MemberSummary> some =
+            List<PeerSummary> some =
                     subjects.stream().map(summaries).flatMap(Optional::stream).toList();
             if (!some.isEmpty()) {
                 outbox.send(to, new Report(some));

@@ -7,13 +7,13 @@ import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.membership.MemberState.Alive;
-import io.epmesh.gossip.membership.MemberState.Dead;
-import io.epmesh.gossip.membership.MemberState.Left;
-import io.epmesh.gossip.membership.MemberState.Suspect;
+import io.epmesh.gossip.membership.PeerState.Alive;
+import io.epmesh.gossip.membership.PeerState.Dead;
+import io.epmesh.gossip.membership.PeerState.Left;
+import io.epmesh.gossip.membership.PeerState.Suspect;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.MemberSummary;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Probe;
 import io.epmesh.gossip.wire.Message.Summary;
@@ -26,15 +26,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// Finds out which members are running. [ProbeSchedule] picks one, [Probes] waits for its answer,
-/// [Broadcast] reports a failure to all, and [Suspicions] gives the member time to refute it. This
+/// Finds out which peers are running. [ProbeSchedule] picks one, [Probes] waits for its answer,
+/// [Broadcast] reports a failure to all, and [Suspicions] gives the peer time to refute it. This
 /// class turns messages and time into their inputs. Owned by the gossip thread.
 public final class Membership {
     /// The interval between probes in a healthy mesh, which is also the longest interval between
     /// ticks.
     public static final long PERIOD_NANOS = ProbeSchedule.PERIOD_NANOS;
 
-    /// The minimum time from the first probe of an unreachable member until it is declared dead.
+    /// The minimum time from the first probe of an unreachable peer until it is declared dead.
     public static final long DETECTION_NANOS =
             (1 + Probes.UNREACHABLE_TIMEOUTS + Suspicions.ROUNDS) * Probes.TIMEOUT_NANOS;
 
@@ -45,7 +45,7 @@ public final class Membership {
     /// reports share a message.
     private static final long BATCH_NANOS = 20_000_000L;
 
-    private final Members members;
+    private final KnownPeers knownPeers;
     private final Outbox outbox;
     private final Payload payload;
     private final RandomGenerator random;
@@ -57,7 +57,7 @@ public final class Membership {
     private final ProbeSchedule schedule;
     private final Suspicions suspicions;
 
-    /// For each member that this peer probes indirectly, the requesters and their deadlines.
+    /// For each peer that this peer probes indirectly, the requesters and their deadlines.
     private final Map<PeerId, Map<PeerId, Long>> requesters = new HashMap<>();
 
     private Heartbeat heartbeat;
@@ -75,28 +75,29 @@ public final class Membership {
     public interface Payload {
         Digest digest();
 
-        /// The summary that reports the state of a member or of this peer; empty for an unknown id.
-        Optional<MemberSummary> memberSummary(PeerId id, long now);
+        /// The summary that reports the state of any peer, this one included; empty for an unknown
+        /// id.
+        Optional<PeerSummary> peerSummary(PeerId id, long now);
     }
 
     public Membership(
-            Members members,
+            KnownPeers knownPeers,
             long incarnation,
             Outbox outbox,
             Payload payload,
             RandomGenerator random,
             long now) {
-        this.members = members;
+        this.knownPeers = knownPeers;
         this.outbox = outbox;
         this.payload = payload;
         this.random = random;
         this.health = new Health(now);
-        this.roundTrips = new RoundTripMeter(members);
-        this.neighbours = new Neighbours(members, random);
+        this.roundTrips = new RoundTripMeter(knownPeers);
+        this.neighbours = new Neighbours(knownPeers, random);
         this.broadcast = new Broadcast(neighbours, outbox);
-        this.probes = new Probes(members, neighbours, health, outbox);
-        this.schedule = new ProbeSchedule(members, neighbours, probes, health);
-        this.suspicions = new Suspicions(members, health);
+        this.probes = new Probes(knownPeers, neighbours, health, outbox);
+        this.schedule = new ProbeSchedule(knownPeers, neighbours, probes, health);
+        this.suspicions = new Suspicions(knownPeers, health);
         this.heartbeat = new Heartbeat(incarnation, 1);
         this.awakeAt = now;
         this.stalledAt = now - CYCLE_NANOS;
@@ -104,7 +105,7 @@ public final class Membership {
         this.cycleStartedAt = now;
         this.informedAt = now;
         this.tickedAt = now - BATCH_NANOS;
-        members.listen(this::changed);
+        knownPeers.listen(this::changed);
     }
 
     public Heartbeat heartbeat() {
@@ -137,60 +138,60 @@ public final class Membership {
         return true;
     }
 
-    /// Records that the current incarnation of a member has sent a message.
+    /// Records that the current incarnation of a peer has sent a message.
     public void heard(PeerId id, Heartbeat theirs, long now) {
-        members.heard(id, now);
-        members.merge(id, new Alive(theirs), now);
+        knownPeers.heard(id, now);
+        knownPeers.merge(id, new Alive(theirs), now);
         probes.heard(id);
-        if (members.state(id) instanceof Dead) {
-            probes.ping(id, id); // only a later heartbeat revives a dead member
+        if (knownPeers.state(id) instanceof Dead) {
+            probes.ping(id, id); // only a later heartbeat revives a dead peer
         }
     }
 
-    /// Another peer reports on a member, or on this peer.
-    public void reported(PeerId reporter, MemberSummary memberSummary, long now) {
-        PeerId id = memberSummary.owner();
-        if (id.equals(members.self())) {
-            if (memberSummary.is(Mark.SUSPECTED)) {
-                refute(reporter, memberSummary.heartbeat());
+    /// Another peer reports on a third one, or on this peer.
+    public void reported(PeerId reporter, PeerSummary peerSummary, long now) {
+        PeerId id = peerSummary.owner();
+        if (id.equals(knownPeers.self())) {
+            if (peerSummary.is(Mark.SUSPECTED)) {
+                refute(reporter, peerSummary.heartbeat());
             }
             return;
         }
-        MemberState known = members.state(id);
-        MemberState report = stateIn(memberSummary, known);
+        PeerState known = knownPeers.state(id);
+        PeerState report = stateIn(peerSummary, known);
         if (!known.merge(report).equals(known)) {
-            members.heard(id, memberSummary.heardAt(now));
-            members.merge(id, report, now);
-            if (report instanceof Alive && probes.heardIndirectly(id, memberSummary.heardAt(now))) {
+            knownPeers.heard(id, peerSummary.heardAt(now));
+            knownPeers.merge(id, report, now);
+            if (report instanceof Alive && probes.heardIndirectly(id, peerSummary.heardAt(now))) {
                 requestDigest(reporter, now); // replaces the digest that the probe did not get
             }
         }
-        if (report.equals(members.state(id))) {
+        if (report.equals(knownPeers.state(id))) {
             broadcast.agreed(id, reporter);
         } else if (report instanceof Suspect && known.heartbeat().isAfter(report.heartbeat())) {
             broadcast.report(id, reporter);
-            if (isUnsure(members.find(id).orElseThrow(), now)) {
+            if (isUnsure(knownPeers.find(id).orElseThrow(), now)) {
                 probe(id, now);
             }
         }
     }
 
-    /// The state that a received summary stands for. A member that the sender considers dead
-    /// becomes only a suspect here, so that it can refute. A summary marked only `UNSURE` proves
-    /// that the incarnation exists but not that it is alive, so a dead member stays dead.
-    private static MemberState stateIn(MemberSummary memberSummary, MemberState known) {
-        if (memberSummary.is(Mark.SUSPECTED)) {
-            return new Suspect(memberSummary.heartbeat(), memberSummary.is(Mark.REFUSED));
+    /// The state that a received summary stands for. A peer that the sender considers dead becomes
+    /// only a suspect here, so that it can refute. A summary marked only `UNSURE` proves that the
+    /// incarnation exists but not that it is alive, so a dead peer stays dead.
+    private static PeerState stateIn(PeerSummary peerSummary, PeerState known) {
+        if (peerSummary.is(Mark.SUSPECTED)) {
+            return new Suspect(peerSummary.heartbeat(), peerSummary.is(Mark.REFUSED));
         }
-        return memberSummary.is(Mark.UNSURE) && !known.isUp()
-                ? new Dead(new Heartbeat(memberSummary.heartbeat().incarnation(), 0))
-                : new Alive(memberSummary.heartbeat());
+        return peerSummary.is(Mark.UNSURE) && !known.isUp()
+                ? new Dead(new Heartbeat(peerSummary.heartbeat().incarnation(), 0))
+                : new Alive(peerSummary.heartbeat());
     }
 
-    /// Encodes a member's state as the marks of the summary that is sent to other peers.
-    public Set<Mark> marks(Member member, long now) {
-        return switch (member.state()) {
-            case Alive _ -> isUnsure(member, now) ? Set.of(Mark.UNSURE) : Set.of();
+    /// Encodes a peer's state as the marks of the summary that is sent to other peers.
+    public Set<Mark> marks(KnownPeer knownPeer, long now) {
+        return switch (knownPeer.state()) {
+            case Alive _ -> isUnsure(knownPeer, now) ? Set.of(Mark.UNSURE) : Set.of();
             case Suspect suspect when suspect.refused() ->
                     Set.of(Mark.SUSPECTED, Mark.UNSURE, Mark.REFUSED);
             case Suspect _, Dead _ -> Set.of(Mark.SUSPECTED, Mark.UNSURE);
@@ -198,30 +199,30 @@ public final class Membership {
         };
     }
 
-    /// Whether this peer cannot confirm that a member is alive. Either a probe is overdue, or this
-    /// peer was paused recently and has not heard the member since, so it may have missed the
-    /// member's death.
-    private boolean isUnsure(Member member, long now) {
-        boolean isUnheard = member.heardAt() - stalledAt < 0;
-        return probes.isOverdue(member.id()) || (isUnheard && now - stalledAt < DETECTION_NANOS);
+    /// Whether this peer cannot confirm that a peer is alive. Either a probe is overdue, or this
+    /// peer was paused recently and has not heard the peer since, so it may have missed the peer's
+    /// death.
+    private boolean isUnsure(KnownPeer knownPeer, long now) {
+        boolean isUnheard = knownPeer.heardAt() - stalledAt < 0;
+        return probes.isOverdue(knownPeer.id()) || (isUnheard && now - stalledAt < DETECTION_NANOS);
     }
 
     private void refute(PeerId reporter, Heartbeat suspected) {
         if (raiseHeartbeatAbove(suspected)) {
             refutationCount++;
-            broadcast.report(members.self());
+            broadcast.report(knownPeers.self());
         }
-        broadcast.report(members.self(), reporter);
+        broadcast.report(knownPeers.self(), reporter);
     }
 
     /// Answers a ping, or forwards it to its target as an indirect probe.
     public void pinged(PeerId requester, Ping ping, long now) {
         PeerId target = ping.target();
-        if (target.equals(members.self())) {
+        if (target.equals(knownPeers.self())) {
             raiseHeartbeatAbove(ping.known());
             outbox.send(requester, new Message.Alive());
-        } else if (members.state(target).isUp()) {
-            Heartbeat ours = members.state(target).heartbeat();
+        } else if (knownPeers.state(target).isUp()) {
+            Heartbeat ours = knownPeers.state(target).heartbeat();
             if (ours.isAfter(ping.known())) {
                 broadcast.report(target, requester);
             }
@@ -254,27 +255,27 @@ public final class Membership {
         }
     }
 
-    /// Requests a member's digest, and suspects the member if it does not answer.
+    /// Requests a peer's digest, and suspects the peer if it does not answer.
     public void probe(PeerId id, long now) {
-        if (members.state(id).isUp() && !probes.isPending(id)) {
+        if (knownPeers.state(id).isUp() && !probes.isPending(id)) {
             schedule.exchanged(id, health.clock(now));
             probes.start(id, now);
             requestDigest(id, now);
         }
     }
 
-    /// Probes a member whose announced entries do not arrive. If the member stopped right after it
+    /// Probes a peer whose announced entries do not arrive. If the peer stopped right after it
     /// contacted this peer, no other peer knows it, so no other peer would probe it. The wait is
-    /// longer for a member that is not a neighbour, because probing it needs a new connection.
+    /// longer for a peer that is not a neighbour, because probing it needs a new connection.
     public void verify(PeerId id, long now) {
-        Member member = members.find(id).orElseThrow();
+        KnownPeer knownPeer = knownPeers.find(id).orElseThrow();
         long wait = neighbours.all().contains(id) ? Probes.TIMEOUT_NANOS : DETECTION_NANOS;
-        if (Math.min(member.age(now), now - member.since()) > health.scale(wait)) {
+        if (Math.min(knownPeer.age(now), now - knownPeer.since()) > health.scale(wait)) {
             probe(id, now);
         }
     }
 
-    /// Whether this peer has received a message directly from the member's current incarnation.
+    /// Whether this peer has received a message directly from the peer's current incarnation.
     public boolean isContact(PeerId id) {
         return probes.isContact(id);
     }
@@ -292,7 +293,7 @@ public final class Membership {
         outbox.send(id, digestRequest(probe));
     }
 
-    /// Requests a digest at addresses where no member is up. That finds the mesh, and heals
+    /// Requests a digest at addresses where no peer is up. That finds the mesh, and heals
     /// partitions.
     public void seek(long now) {
         outbox.seek(digestRequest(new Probe(health.clock(now), true, true)));
@@ -302,18 +303,18 @@ public final class Membership {
         return new Summary(true, payload.digest(), Optional.of(probe));
     }
 
-    /// A message to a member waits for a connection.
+    /// A message to a peer waits for a connection.
     public void connecting(PeerId id) {
         probes.report(id, Probes.Link.CONNECTING);
     }
 
-    /// Messages to a member do not reach its host.
+    /// Messages to a peer do not reach its host.
     public void unreachable(PeerId id) {
         probes.report(id, Probes.Link.UNREACHABLE);
     }
 
-    /// Handles the end of a connection by probing the member, but only if it is a neighbour.
-    /// Otherwise every peer that had connected briefly for an indirect probe would probe the member
+    /// Handles the end of a connection by probing the peer, but only if it is a neighbour.
+    /// Otherwise every peer that had connected briefly for an indirect probe would probe the peer
     /// too.
     public void disconnected(PeerId id, long now) {
         wake(now);
@@ -323,11 +324,11 @@ public final class Membership {
     }
 
     /// Handles a refused connection, which speeds up the suspicion of a neighbour. It counts only
-    /// as a disconnect if this peer has never heard the member directly, or if an older incarnation
+    /// as a disconnect if this peer has never heard the peer directly, or if an older incarnation
     /// was dialled, such as the original of a cloned host.
     public void refused(PeerId id, long incarnation, long now) {
         wake(now);
-        boolean isCurrent = incarnation >= members.state(id).heartbeat().incarnation();
+        boolean isCurrent = incarnation >= knownPeers.state(id).heartbeat().incarnation();
         if (isCurrent && neighbours.all().contains(id) && probes.isContact(id)) {
             probes.refused(id, now);
         } else {
@@ -363,11 +364,11 @@ public final class Membership {
         }
         if (now - cycleStartedAt >= CYCLE_NANOS) {
             cycleStartedAt = now;
-            members.reap(now);
+            knownPeers.reap(now);
             roundTrips.prune();
             neighbours.sample(1, neighbours.unreachable()).forEach(id -> retry(id, now));
         }
-        broadcast.flushReports(id -> payload.memberSummary(id, now));
+        broadcast.flushReports(id -> payload.peerSummary(id, now));
     }
 
     /// How long until the next [#tick] is due.
@@ -389,20 +390,20 @@ public final class Membership {
         }
     }
 
-    /// Tries an unreachable member again, usually with a digest request that has no timeout. A real
-    /// probe also detects the death of a member that no other peer probes, but may cause a
-    /// broadcast. So probes are chosen at random, about one in each cycle in the whole mesh.
+    /// Tries an unreachable peer again, usually with a digest request that has no timeout. A real
+    /// probe also detects the death of a peer that no other peer probes, but may cause a broadcast.
+    /// So probes are chosen at random, about one in each cycle in the whole mesh.
     private void retry(PeerId id, long now) {
-        if (random.nextInt(members.rings().size()) == 0) {
+        if (random.nextInt(knownPeers.rings().size()) == 0) {
             probe(id, now);
         } else {
             requestDigest(id, now);
         }
     }
 
-    /// Starts the timers and reports that a change of a member's state requires.
-    private void changed(PeerId id, MemberState before, long now) {
-        MemberState state = members.state(id);
+    /// Starts the timers and reports that a change of a peer's state requires.
+    private void changed(PeerId id, PeerState before, long now) {
+        PeerState state = knownPeers.state(id);
         boolean isSameIncarnation =
                 state.heartbeat().incarnation() == before.heartbeat().incarnation();
         if (!(isSameIncarnation && before.isUp() && state.isUp())) {
@@ -413,8 +414,8 @@ public final class Membership {
             suspicions.start(id, suspect, now);
             broadcast.report(id);
         } else if (state instanceof Alive) {
-            // A new member needs no report: the broadcast of its entries carries its heartbeat.
-            if (!(before instanceof Alive) && !before.equals(Members.UNKNOWN)) {
+            // A new peer needs no report: the broadcast of its entries carries its heartbeat.
+            if (!(before instanceof Alive) && !before.equals(KnownPeers.UNKNOWN)) {
                 broadcast.report(id);
             }
             Map<PeerId, Long> waiting = requireNonNullElse(requesters.remove(id), new HashMap<>());
@@ -426,9 +427,9 @@ public final class Membership {
         }
     }
 
-    /// Clears a member's probe and reachability state, which is valid only for one incarnation, and
-    /// only while the member is up.
-    private void reset(PeerId id, MemberState before, long now) {
+    /// Clears a peer's probe and reachability state, which is valid only for one incarnation, and
+    /// only while the peer is up.
+    private void reset(PeerId id, PeerState before, long now) {
         requesters.remove(id);
         probes.reset(id);
         neighbours.reset(id);

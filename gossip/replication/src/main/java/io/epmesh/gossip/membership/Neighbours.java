@@ -12,35 +12,35 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// The members that this peer probes and broadcasts to: those next to it on the [Rings]. Owned by
-/// the gossip thread.
+/// The peers that this peer probes and broadcasts to: those next to it on the [Rings]. Owned by the
+/// gossip thread.
 ///
 /// Where firewalls make one of those unreachable, this peer finds substitutes. It skips unreachable
-/// members on the rings, and adds the members that let it into the mesh, since these may be the
-/// only way to the rest. Others cannot compute that choice, so each probe and its answer say
-/// whether the sender relies on the receiver, which then counts the sender as a neighbour too.
+/// peers on the rings, and adds the peers that let it into the mesh, since these may be the only
+/// way to the rest. Others cannot compute that choice, so each probe and its answer say whether the
+/// sender relies on the receiver, which then counts the sender as a neighbour too.
 public final class Neighbours {
     private static final int MAX_ENTRY_POINTS = 4;
 
-    private final Members members;
+    private final KnownPeers knownPeers;
     private final RandomGenerator random;
     private final Set<PeerId> unreachable = new LinkedHashSet<>();
 
-    /// Members that have chosen this peer as a substitute neighbour, or as their entry point to the
+    /// Peers that have chosen this peer as a substitute neighbour, or as their entry point to the
     /// mesh.
     private final Set<PeerId> dependents = new HashSet<>();
 
-    /// The last members that answered this peer's search for the mesh.
+    /// The last peers that answered this peer's search for the mesh.
     private final LinkedHashSet<PeerId> entryPoints = new LinkedHashSet<>();
 
-    /// Whether this peer has just joined. It does not know yet which members it can reach, so it
+    /// Whether this peer has just joined. It does not know yet which peers it can reach, so it
     /// keeps its entry points as neighbours.
     private boolean isEntering;
 
     /// The cached selection of neighbours. Null after a change of the rings or of the fields above.
     private @Nullable Choice choice;
 
-    /// @param adjacent the members next to this peer on the rings, reachable or not
+    /// @param adjacent the peers next to this peer on the rings, reachable or not
     /// @param reliedOn the neighbours that are substitutes or entry points
     /// @param fanOut the neighbours that get a broadcast
     record Choice(
@@ -50,8 +50,8 @@ public final class Neighbours {
             Set<PeerId> all,
             Set<PeerId> fanOut) {}
 
-    Neighbours(Members members, RandomGenerator random) {
-        this.members = members;
+    Neighbours(KnownPeers knownPeers, RandomGenerator random) {
+        this.knownPeers = knownPeers;
         this.random = random;
     }
 
@@ -60,14 +60,14 @@ public final class Neighbours {
         return choice().all();
     }
 
-    /// Up to `count` of some members, in random order.
+    /// Up to `count` of some peers, in random order.
     public List<PeerId> sample(int count, Collection<PeerId> some) {
         List<PeerId> shuffled = new ArrayList<>(some);
         Collections.shuffle(shuffled, random);
         return shuffled.subList(0, Math.min(count, shuffled.size()));
     }
 
-    /// The members that get a broadcast from `sender` itself, as far as this peer can tell.
+    /// The peers that get a broadcast from `sender` itself, as far as this peer can tell.
     Set<PeerId> coveredBy(PeerId sender) {
         return dependents.isEmpty() && choice().reliedOn().isEmpty()
                 ? choice().rings().linked(sender)
@@ -115,8 +115,8 @@ public final class Neighbours {
         isEntering = false;
     }
 
-    /// Discards what is known about reaching a member, after it came up, went down, restarted or
-    /// was removed from the table.
+    /// Discards what is known about reaching a peer, after it came up, went down, restarted or was
+    /// removed from the table.
     void reset(PeerId id) {
         unreachable.remove(id);
         dependents.remove(id);
@@ -131,8 +131,8 @@ public final class Neighbours {
     }
 
     private Choice choose() {
-        PeerId self = members.self();
-        Rings rings = members.rings();
+        PeerId self = knownPeers.self();
+        Rings rings = knownPeers.rings();
         Set<PeerId> adjacent = rings.adjacent(self);
         Set<PeerId> reliedOn =
                 Collections.disjoint(adjacent, unreachable)
@@ -145,7 +145,7 @@ public final class Neighbours {
     private Set<PeerId> usable(List<Set<PeerId>> sets) {
         Set<PeerId> union = new TreeSet<>();
         sets.forEach(union::addAll);
-        union.removeIf(id -> unreachable.contains(id) || !members.state(id).isUp());
+        union.removeIf(id -> unreachable.contains(id) || !knownPeers.state(id).isUp());
         return union;
     }
 }

@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Decides which member to probe next: in each period, the neighbour whose last exchange with this
-/// peer is the oldest. So a member that vanishes is soon probed by one of its neighbours, and the
+/// Decides which peer to probe next: in each period, the neighbour whose last exchange with this
+/// peer is the oldest. So a peer that vanishes is soon probed by one of its neighbours, and the
 /// cost does not grow with the mesh. Owned by the gossip thread; times are those of [Health#clock].
 ///
-/// These members are probed urgently, ahead of their turn:
+/// These peers are probed urgently, ahead of their turn:
 ///
 /// - every neighbour, while a probe is failing, since a part of the mesh may be cut off
-/// - an unreachable member that is adjacent on the rings, after another member went down, since the
-///   lost member may have been the only peer that probed it
-/// - every unreachable member, while indirect probes fail too, since a whole site may be gone
+/// - an unreachable peer that is adjacent on the rings, after another peer went down, since the
+///   lost peer may have been the only peer that probed it
+/// - every unreachable peer, while indirect probes fail too, since a whole site may be gone
 /// - a neighbour that has been silent for two periods, while this peer is a substitute neighbour
-///   for other members. Those members may have no other prober, and probing them must not delay the
+///   for other peers. Those peers may have no other prober, and probing them must not delay the
 ///   probes of the rest
 final class ProbeSchedule {
     /// The normal interval between probes. These probes make up most of an idle peer's work.
@@ -30,7 +30,7 @@ final class ProbeSchedule {
 
     private static final long URGENT_NANOS = 100_000_000L;
 
-    private final Members members;
+    private final KnownPeers knownPeers;
     private final Neighbours neighbours;
     private final Probes probes;
     private final Health health;
@@ -39,8 +39,8 @@ final class ProbeSchedule {
     private long probedAt = -PERIOD_NANOS;
     private long lossAt = Long.MIN_VALUE;
 
-    ProbeSchedule(Members members, Neighbours neighbours, Probes probes, Health health) {
-        this.members = members;
+    ProbeSchedule(KnownPeers knownPeers, Neighbours neighbours, Probes probes, Health health) {
+        this.knownPeers = knownPeers;
         this.neighbours = neighbours;
         this.probes = probes;
         this.health = health;
@@ -50,16 +50,18 @@ final class ProbeSchedule {
         exchangedAt.put(id, clock);
     }
 
-    /// Handles a member that came up, went down or restarted. Its place in the probe order depends
-    /// on when it was last heard: if new members went first, a steady stream of them would starve
-    /// all others.
-    void reset(PeerId id, MemberState before, long now) {
+    /// Handles a peer that came up, went down or restarted. Its place in the probe order depends on
+    /// when it was last heard: if new peers went first, a steady stream of them would starve all
+    /// others.
+    void reset(PeerId id, PeerState before, long now) {
         lossAt = before.isUp() ? health.clock(now) : lossAt;
         exchangedAt.remove(id);
-        members.find(id).ifPresent(member -> exchanged(id, health.clock(member.heardAt())));
+        knownPeers
+                .find(id)
+                .ifPresent(knownPeer -> exchanged(id, health.clock(knownPeer.heardAt())));
     }
 
-    /// The member to probe now, if it is time.
+    /// The peer to probe now, if it is time.
     Optional<PeerId> next(long clock) {
         if (clock < dueAt()) {
             return Optional.empty();

@@ -1,7 +1,7 @@
 package io.epmesh.gossip.membership;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.membership.MemberState.Suspect;
+import io.epmesh.gossip.membership.PeerState.Suspect;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Outbox;
 import java.util.HashSet;
@@ -12,18 +12,18 @@ import java.util.Set;
 
 /// The probes that wait for an answer. Owned by the gossip thread.
 ///
-/// The member is pinged after each timeout. What the timeout means depends on what the network has
+/// The peer is pinged after each timeout. What the timeout means depends on what the network has
 /// reported about the last message:
 ///
 /// ```
-/// report        the member is   consequence                       suspect after
+/// report        the peer is   consequence                       suspect after
 /// connecting    not asked yet   none
 /// nothing       slow            none                              20 timeouts
 /// unreachable   unreachable     indirect probes, other neighbours  3 timeouts
 /// refused       probably dead   indirect probes                    1 short timeout
 /// ```
 ///
-/// A slow member causes no dial, because handshakes would make all answers later still.
+/// A slow peer causes no dial, because handshakes would make all answers later still.
 final class Probes {
     static final long TIMEOUT_NANOS = 500_000_000L;
     static final long REFUSED_NANOS = 300_000_000L;
@@ -31,18 +31,18 @@ final class Probes {
     private static final int SLOW_TIMEOUTS = 20;
     private static final int HELPERS = 3;
 
-    private final Members members;
+    private final KnownPeers knownPeers;
     private final Neighbours neighbours;
     private final Health health;
     private final Outbox outbox;
 
-    /// Invariant: all of these members are up.
+    /// Invariant: all of these peers are up.
     private final Map<PeerId, Probe> pending = new LinkedHashMap<>();
 
-    /// The members whose current incarnation has sent this peer a message.
+    /// The peers whose current incarnation has sent this peer a message.
     private final Set<PeerId> contacts = new HashSet<>();
 
-    /// What the network has reported about a member's connection, from best to worst.
+    /// What the network has reported about a peer's connection, from best to worst.
     enum Link {
         OPEN,
         CONNECTING,
@@ -52,7 +52,7 @@ final class Probes {
     private static final class Probe {
         final long startedAt;
 
-        /// Whether the member counted as reachable when the probe started.
+        /// Whether the peer counted as reachable when the probe started.
         final boolean wasReachable;
 
         boolean isRefused;
@@ -71,14 +71,14 @@ final class Probes {
         }
     }
 
-    Probes(Members members, Neighbours neighbours, Health health, Outbox outbox) {
-        this.members = members;
+    Probes(KnownPeers knownPeers, Neighbours neighbours, Health health, Outbox outbox) {
+        this.knownPeers = knownPeers;
         this.neighbours = neighbours;
         this.health = health;
         this.outbox = outbox;
     }
 
-    /// Starts to wait for a member that has just been sent a message.
+    /// Starts to wait for a peer that has just been sent a message.
     void start(PeerId id, long now) {
         boolean isReachable = !neighbours.unreachable().contains(id);
         pending.put(
@@ -109,7 +109,7 @@ final class Probes {
         }
     }
 
-    /// Any message of a member ends its probe.
+    /// Any message of a peer ends its probe.
     void heard(PeerId id) {
         pending.remove(id);
         contacts.add(id);
@@ -120,14 +120,14 @@ final class Probes {
         return contacts.contains(id);
     }
 
-    /// Another peer heard the member at `at`. Returns whether that answers a probe.
+    /// Another peer heard the peer at `at`. Returns whether that answers a probe.
     boolean heardIndirectly(PeerId id, long at) {
         Probe probe = pending.get(id);
         if (probe == null || health.clock(at) < probe.startedAt) {
             return false;
         }
         if (probe.isRefused) {
-            neighbours.setUnreachable(id, true); // the member is alive, so a firewall refused
+            neighbours.setUnreachable(id, true); // the peer is alive, so a firewall refused
         }
         pending.remove(id);
         return true;
@@ -142,7 +142,7 @@ final class Probes {
         return probe != null && probe.timeouts > 0;
     }
 
-    /// The start time of the latest pending probe that has found a formerly reachable member
+    /// The start time of the latest pending probe that has found a formerly reachable peer
     /// unreachable; `Long.MIN_VALUE` if there is no such probe.
     long failingSince() {
         return pending.values().stream()
@@ -151,9 +151,9 @@ final class Probes {
                 .reduce(Long.MIN_VALUE, Math::max);
     }
 
-    /// Whether some member fails to answer indirect probes too. If the member was unreachable
-    /// before the probe, the same firewall may block the indirect probes, so it counts only after
-    /// it has also failed to refute a suspicion.
+    /// Whether some peer fails to answer indirect probes too. If the peer was unreachable before
+    /// the probe, the same firewall may block the indirect probes, so it counts only after it has
+    /// also failed to refute a suspicion.
     boolean isAnyFailingIndirectly() {
         return pending.values().stream()
                 .anyMatch(it ->
@@ -168,8 +168,8 @@ final class Probes {
         });
     }
 
-    /// Handles one timeout of a probe. The probe stays pending after its member becomes a suspect,
-    /// because a heartbeat from before the probe may refute the suspicion although the member is
+    /// Handles one timeout of a probe. The probe stays pending after its peer becomes a suspect,
+    /// because a heartbeat from before the probe may refute the suspicion although the peer is
     /// dead.
     private void timeOut(PeerId id, Probe probe, long now) {
         probe.timeouts++;
@@ -182,7 +182,8 @@ final class Probes {
         if (probe.isRefused
                 || probe.unreachableTimeouts >= UNREACHABLE_TIMEOUTS
                 || probe.slowTimeouts >= SLOW_TIMEOUTS) {
-            members.merge(id, new Suspect(members.state(id).heartbeat(), probe.isRefused), now);
+            knownPeers.merge(
+                    id, new Suspect(knownPeers.state(id).heartbeat(), probe.isRefused), now);
         } else if (probe.link == Link.UNREACHABLE) {
             neighbours.setUnreachable(id, true);
             probeIndirectly(id);
@@ -208,7 +209,7 @@ final class Probes {
 
     /// Asks `to` for a later heartbeat of `target` than this peer knows.
     void ping(PeerId target, PeerId to) {
-        outbox.send(to, new Ping(target, members.state(target).heartbeat()));
+        outbox.send(to, new Ping(target, knownPeers.state(target).heartbeat()));
     }
 
     long dueAt() {

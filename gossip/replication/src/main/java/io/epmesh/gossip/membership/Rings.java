@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.pcollections.TreePMap;
 
 /// Arranges the peers on a few hash rings, each in a different order. Peers that know the same
-/// members compute the same rings without coordination, so adjacency is mutual. Such rings form an
+/// peers compute the same rings without coordination, so adjacency is mutual. Such rings form an
 /// expander graph: all peers are a few hops apart, even after many are lost.
 ///
 /// After "Stable and consistent membership at scale with Rapid" (Suresh, Malkhi, Gopalan, Carreiro,

@@ -13,9 +13,9 @@ import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.MappingsState;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnersPull;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.VersionVectorEntry;
@@ -79,7 +79,7 @@ final class AntiEntropy {
     private final MappingReplica mappings;
     private final BroughtConflicts brought;
     private final Membership membership;
-    private final MemberSummaryMerger summaries;
+    private final PeerSummaryMerger summaries;
     private final Outbox outbox;
     private final RandomGenerator random;
     private final LargeAnswers largeAnswers = new LargeAnswers();
@@ -109,8 +109,8 @@ final class AntiEntropy {
     private record Held(StateVersion stateVersion, VerificationResult verification) {
         static final Held NOTHING = new Held(StateVersion.NONE, VerificationResult.NONE);
 
-        static Held in(MemberSummary memberSummary) {
-            return new Held(memberSummary.stateVersion(), memberSummary.verification());
+        static Held in(PeerSummary peerSummary) {
+            return new Held(peerSummary.stateVersion(), peerSummary.verification());
         }
     }
 
@@ -119,7 +119,7 @@ final class AntiEntropy {
             MappingReplica mappings,
             BroughtConflicts brought,
             Membership membership,
-            MemberSummaryMerger summaries,
+            PeerSummaryMerger summaries,
             Outbox outbox,
             RandomGenerator random,
             long now) {
@@ -143,7 +143,7 @@ final class AntiEntropy {
     }
 
     /// All owners as this peer knows them.
-    List<MemberSummary> memberSummaries(long now) {
+    List<PeerSummary> peerSummaries(long now) {
         return summaries.all(now);
     }
 
@@ -179,7 +179,7 @@ final class AntiEntropy {
             if (!one.isLiving()) {
                 membership.verify(one.id(), now);
             }
-            List<MemberSummary> held =
+            List<PeerSummary> held =
                     wanted.stream().map(owner -> summaries.of(owner, now)).toList();
             outbox.send(chooseSource(one.id()), new OwnersPull(false, false, held));
         }
@@ -195,7 +195,7 @@ final class AntiEntropy {
         }
         // Unless this peer is alone, the search for more peers waits for the tick of the next
         // probe, which saves a wake-up.
-        return owners.members().isAlone()
+        return owners.knownPeers().isAlone()
                 ? Math.max(1, soughtAt + seekNanos(now) - now)
                 : Membership.PERIOD_NANOS;
     }
@@ -210,7 +210,7 @@ final class AntiEntropy {
     }
 
     private long seekNanos(long now) {
-        return owners.members().isAlone()
+        return owners.knownPeers().isAlone()
                 ? Math.clamp((now - startedAt) / SEEK_AGE_DIVISOR, FIRST_SEEK_NANOS, SEEK_NANOS)
                 : SEEK_NANOS;
     }
@@ -313,9 +313,9 @@ final class AntiEntropy {
     void answer(Header requester, OwnersPull pull, long now) {
         PeerId sender = requester.sender();
         Set<PeerId> listed = new HashSet<>();
-        List<MemberSummary> older = new ArrayList<>();
-        List<MemberSummary> fresher = new ArrayList<>();
-        for (MemberSummary theirs : pull.summaries()) {
+        List<PeerSummary> older = new ArrayList<>();
+        List<PeerSummary> fresher = new ArrayList<>();
+        for (PeerSummary theirs : pull.summaries()) {
             listed.add(theirs.owner());
             if (theirs.owner().equals(self)) {
                 sendOwn(requester, theirs, now);
@@ -324,7 +324,7 @@ final class AntiEntropy {
             Optional<Owner> known = owners.find(theirs.owner());
             if (known.isPresent()) {
                 Owner owner = known.get();
-                MemberSummary ours = summaries.of(owner, now);
+                PeerSummary ours = summaries.of(owner, now);
                 if (isNewer(ours, theirs)) {
                     send(requester, owner, Held.in(theirs), now);
                 } else if (isFresher(ours, theirs)) {
@@ -363,7 +363,7 @@ final class AntiEntropy {
         }
     }
 
-    private void sendOwn(Header requester, MemberSummary theirs, long now) {
+    private void sendOwn(Header requester, PeerSummary theirs, long now) {
         if (theirs.stateVersion().equals(own.stateVersion())) {
             return;
         }
@@ -391,7 +391,7 @@ final class AntiEntropy {
     /// Whether the summary `one` could change the membership state that `other` reports: alive, in
     /// doubt, or suspect or dead. If both report the owner as alive, a difference in heartbeats
     /// does not count.
-    private static boolean isFresher(MemberSummary one, MemberSummary other) {
+    private static boolean isFresher(PeerSummary one, PeerSummary other) {
         if (one.is(Mark.SUSPECTED) != other.is(Mark.SUSPECTED)) {
             return one.is(Mark.SUSPECTED) || one.heartbeat().isAfter(other.heartbeat());
         }
@@ -401,7 +401,7 @@ final class AntiEntropy {
 
     /// Whether the summary `one` has a newer version of the entries than `other`, or a newer
     /// verification of the same version.
-    private static boolean isNewer(MemberSummary one, MemberSummary other) {
+    private static boolean isNewer(PeerSummary one, PeerSummary other) {
         int byVersion = one.stateVersion().compareTo(other.stateVersion());
         return byVersion > 0
                 || (byVersion == 0 && one.verification().isAfter(other.verification()));

@@ -5,9 +5,9 @@ import io.epmesh.gossip.UnavailableException;
 import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.mappings.MappingReplica;
-import io.epmesh.gossip.membership.MemberState;
 import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.membership.Neighbours;
+import io.epmesh.gossip.membership.PeerState;
 import io.epmesh.gossip.membership.RoundTripMeter;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.VersionVectorEntry;
@@ -23,8 +23,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 
-/// A read barrier: holds a request until this peer has the mappings that the other members have,
-/// and names the members for which it cannot confirm that. Owned by the gossip thread.
+/// A read barrier: holds a request until this peer has the mappings that the other peers have, and
+/// names the peers for which it cannot confirm that. Owned by the gossip thread.
 ///
 /// A write supersedes only what its peer has seen. If h2 has just added a mapping, a removal on h1
 /// would miss it. So the removal waits here, while h1 asks for *fingerprints*, hashes of all
@@ -37,25 +37,25 @@ import java.util.stream.Collectors;
 /// they arrive     B is covered: h2 is confirmed, and the removal goes ahead
 /// ```
 ///
-/// At its deadline the request goes ahead anyway, and its result names the unconfirmed members. A
+/// At its deadline the request goes ahead anyway, and its result names the unconfirmed peers. A
 /// large mesh asks only the neighbours of this peer.
 public final class Barrier {
-    /// How long a member's answer stays valid, counted from when the member was asked. However many
-    /// requests there are, members that answer are asked no more often than this.
+    /// How long a peer's answer stays valid, counted from when the peer was asked. However many
+    /// requests there are, peers that answer are asked no more often than this.
     public static final long VALID_NANOS = 500_000_000L;
 
-    /// A poll costs each member some messages, so a larger mesh asks only the neighbours.
+    /// A poll costs each peer some messages, so a larger mesh asks only the neighbours.
     private static final int MAX_POLLED = 32;
 
-    /// How long a request waits for a member on a fast link.
+    /// How long a request waits for a peer on a fast link.
     private static final long WAIT_NANOS = 1_000_000_000L;
 
-    /// One round trip for a member's fingerprint, and one for the writes that this peer lacks.
+    /// One round trip for a peer's fingerprint, and one for the writes that this peer lacks.
     private static final int ROUND_TRIPS = 2;
 
     private static final long RETRY_NANOS = 200_000_000L;
 
-    /// After a request has timed out on a member, other requests do not wait for that member during
+    /// After a request has timed out on a peer, other requests do not wait for that peer during
     /// this time.
     private static final long OVERDUE_NANOS = 2_000_000_000L;
 
@@ -94,18 +94,18 @@ public final class Barrier {
     private record Request(
             long at, BooleanSupplier expectsOthers, CompletableFuture<Set<PeerId>> result) {}
 
-    /// What one member has answered. An answer is dated by when this peer asked for it.
+    /// What one peer has answered. An answer is dated by when this peer asked for it.
     private static final class Progress {
-        /// This peer has all writes that the member had at this time.
+        /// This peer has all writes that the peer had at this time.
         long confirmedAt;
 
         long overdueUntil;
 
-        /// The member's fingerprints that are not covered yet, each with the time when it was
+        /// The peer's fingerprints that are not covered yet, each with the time when it was
         /// requested. Cleared when no request waits.
         final Map<Long, Long> answers = new HashMap<>();
 
-        /// The version vectors from the member's pulls that are not covered yet, oldest first.
+        /// The version vectors from the peer's pulls that are not covered yet, oldest first.
         /// Cleared when no request waits.
         final Deque<List<VersionVectorEntry>> pulls = new ArrayDeque<>();
 
@@ -115,7 +115,7 @@ public final class Barrier {
         }
     }
 
-    /// @param askDirectly asks one member for its fingerprint, at the given time
+    /// @param askDirectly asks one peer for its fingerprint, at the given time
     Barrier(
             Owners owners,
             Membership membership,
@@ -135,10 +135,10 @@ public final class Barrier {
     }
 
     /// Holds a request for up to a second, or three just after the start. It waits longer for a
-    /// member on a slow link.
+    /// peer on a slow link.
     ///
-    /// @param expectsOthers whether peers that are not members yet should appear soon
-    /// @param result gets the members whose writes this peer may lack, the dead ones included;
+    /// @param expectsOthers whether peers that are still unknown should appear soon
+    /// @param result gets the peers whose writes this peer may lack, the dead ones included;
     ///   completed by [StatusQueryProtocol#completeFinished] or [StatusQueryProtocol#abandon]
     public void await(
             BooleanSupplier expectsOthers, CompletableFuture<Set<PeerId>> result, long now) {
@@ -149,23 +149,23 @@ public final class Barrier {
         tick(now);
     }
 
-    /// Asks the unconfirmed members for their fingerprints. A small mesh tries a broadcast poll
+    /// Asks the unconfirmed peers for their fingerprints. A small mesh tries a broadcast poll
     /// first, and direct requests on retries, because a direct request makes both peers pull even
     /// for writes that are already in flight.
     void tick(long now) {
         if (waiting.isEmpty() || now - askedAt < RETRY_NANOS) {
             return;
         }
-        List<PeerId> members = unconfirmed(waiting.getLast());
-        if (members.isEmpty()) {
+        List<PeerId> knownPeers = unconfirmed(waiting.getLast());
+        if (knownPeers.isEmpty()) {
             return;
         }
         boolean isRetry = askedAt - waiting.getFirst().at() >= 0;
         askedAt = now;
         if (isSmall()) {
-            polls.send(now, members);
+            polls.send(now, knownPeers);
         }
-        members.stream()
+        knownPeers.stream()
                 .filter(it -> isRetry || !isSmall())
                 .filter(it -> !neighbours.unreachable().contains(it))
                 .forEach(it -> askDirectly.accept(it, now));
@@ -175,9 +175,9 @@ public final class Barrier {
         return waiting.isEmpty() ? Long.MAX_VALUE : AntiEntropy.SOON_NANOS;
     }
 
-    /// Records a member's fingerprint.
-    void answered(PeerId member, Summary theirs, long now) {
-        Progress it = progress.get(member);
+    /// Records a peer's fingerprint.
+    void answered(PeerId knownPeer, Summary theirs, long now) {
+        Progress it = progress.get(knownPeer);
         long requestedAt = theirs.nonce().orElse(askedAt);
         if (it != null && theirs.nonce().isPresent() && now - requestedAt >= 0) {
             it.overdueUntil = now;
@@ -187,8 +187,8 @@ public final class Barrier {
         }
     }
 
-    void pulled(PeerId member, List<VersionVectorEntry> versionVector) {
-        Progress it = progress.get(member);
+    void pulled(PeerId knownPeer, List<VersionVectorEntry> versionVector) {
+        Progress it = progress.get(knownPeer);
         if (it != null && !waiting.isEmpty()) {
             it.pulls.add(versionVector);
         }
@@ -201,7 +201,7 @@ public final class Barrier {
         if (waiting.isEmpty()) {
             return;
         }
-        progress.keySet().removeIf(member -> !owners.members().state(member).isUp());
+        progress.keySet().removeIf(knownPeer -> !owners.knownPeers().state(knownPeer).isUp());
         progress.values().forEach(this::confirm);
         while (!waiting.isEmpty() && !mustWait(waiting.element(), now)) {
             complete(waiting.remove(), now);
@@ -216,17 +216,20 @@ public final class Barrier {
         waiting.clear();
     }
 
-    private void confirm(Progress member) {
-        while (!member.pulls.isEmpty()
-                && mappings.now().difference(member.pulls.element()).ahead() == 0) {
-            cover(member.pulls.remove().stream().mapToLong(VersionVectorEntry::hash).sum());
+    private void confirm(Progress knownPeer) {
+        while (!knownPeer.pulls.isEmpty()
+                && mappings.now().difference(knownPeer.pulls.element()).ahead() == 0) {
+            cover(knownPeer.pulls.remove().stream().mapToLong(VersionVectorEntry::hash).sum());
         }
-        member.answers.forEach((fingerprint, requestedAt) -> {
+        knownPeer.answers.forEach((fingerprint, requestedAt) -> {
             if (covered.contains(fingerprint)) {
-                member.confirmedAt = later(member.confirmedAt, requestedAt);
+                knownPeer.confirmedAt = later(knownPeer.confirmedAt, requestedAt);
             }
         });
-        member.answers.values().removeIf(requestedAt -> member.confirmedAt - requestedAt >= 0);
+        knownPeer
+                .answers
+                .values()
+                .removeIf(requestedAt -> knownPeer.confirmedAt - requestedAt >= 0);
     }
 
     private void cover(long fingerprint) {
@@ -246,14 +249,14 @@ public final class Barrier {
                 .anyMatch(it -> now - of(it).overdueUntil >= 0);
     }
 
-    private long waitNanos(PeerId member) {
-        return WAIT_NANOS + roundTrips.estimates().to(member).extraNanos(ROUND_TRIPS);
+    private long waitNanos(PeerId knownPeer) {
+        return WAIT_NANOS + roundTrips.estimates().to(knownPeer).extraNanos(ROUND_TRIPS);
     }
 
     private void complete(Request request, long now) {
         List<PeerId> unconfirmed = unconfirmed(request);
-        for (PeerId member : unconfirmed) {
-            Progress it = of(member);
+        for (PeerId knownPeer : unconfirmed) {
+            Progress it = of(knownPeer);
             if (now - it.overdueUntil >= 0) {
                 it.overdueUntil = now + OVERDUE_NANOS;
                 dropPending(it);
@@ -268,35 +271,35 @@ public final class Barrier {
     }
 
     /// Whether to report an owner as unconfirmed because it is down. A large mesh does not ask all
-    /// members, so a suspect counts too: suspicion is the earliest sign there that writes may be
+    /// peers, so a suspect counts too: suspicion is the earliest sign there that writes may be
     /// missing.
     private boolean isDown(Owner owner) {
-        return switch (owners.members().state(owner.id())) {
-            case MemberState.Dead _ -> owner.isOrphaned();
-            case MemberState.Suspect _ -> !isSmall();
-            case MemberState.Alive _, MemberState.Left _ -> false;
+        return switch (owners.knownPeers().state(owner.id())) {
+            case PeerState.Dead _ -> owner.isOrphaned();
+            case PeerState.Suspect _ -> !isSmall();
+            case PeerState.Alive _, PeerState.Left _ -> false;
         };
     }
 
     private List<PeerId> unconfirmed(Request request) {
         return (isSmall() ? owners.all().stream().map(Owner::id) : neighbours.all().stream())
-                .filter(it -> owners.members().state(it).isUp())
+                .filter(it -> owners.knownPeers().state(it).isUp())
                 .filter(it -> request.at() - of(it).confirmedAt > VALID_NANOS)
                 .sorted()
                 .toList();
     }
 
     private boolean isSmall() {
-        return owners.members().upCount() <= MAX_POLLED;
+        return owners.knownPeers().upCount() <= MAX_POLLED;
     }
 
-    private Progress of(PeerId member) {
-        return progress.computeIfAbsent(member, _ -> new Progress(startedAt - VALID_NANOS - 1));
+    private Progress of(PeerId knownPeer) {
+        return progress.computeIfAbsent(knownPeer, _ -> new Progress(startedAt - VALID_NANOS - 1));
     }
 
-    private static void dropPending(Progress member) {
-        member.answers.clear();
-        member.pulls.clear();
+    private static void dropPending(Progress knownPeer) {
+        knownPeer.answers.clear();
+        knownPeer.pulls.clear();
     }
 
     private static long later(long one, long other) {

@@ -9,10 +9,10 @@ import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
-import io.epmesh.gossip.membership.MemberState.Dead;
+import io.epmesh.gossip.membership.PeerState.Dead;
 import io.epmesh.gossip.wire.Message;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.VerificationReport;
 import io.epmesh.gossip.wire.VerificationResult;
 import java.util.Map;
@@ -27,7 +27,7 @@ import org.pcollections.PMap;
 /// @param announce broadcasts a message to all other peers
 record Orphans(
         Owners owners,
-        MemberSummaryMerger summaries,
+        PeerSummaryMerger summaries,
         Consumer<Message> announce,
         RandomGenerator random) {
     WriteOutcome forget(PeerId peer, long now) {
@@ -49,7 +49,7 @@ record Orphans(
 
     /// Whether a peer that is known here, or remembered from before a restart, may be forgotten.
     WriteOutcome checkForget(PeerId peer) {
-        return owners.members().state(peer).isUp()
+        return owners.knownPeers().state(peer).isUp()
                 ? new WriteOutcome.Refused(
                         "peer %s is running. To remove it, run 'epmesh leave' on its host"
                                 .formatted(peer))
@@ -60,15 +60,14 @@ record Orphans(
     /// forget it too.
     WriteOutcome forget(PeerId peer, long incarnation, Bytes description, long now) {
         Heartbeat heartbeat = new Heartbeat(incarnation, 0);
-        if (owners.members().state(peer).isUp()
+        if (owners.knownPeers().state(peer).isUp()
                 || owners.find(peer).filter(Owner::isKnown).isPresent()
-                || !owners.members().admit(peer, new Dead(heartbeat), now, now)) {
+                || !owners.knownPeers().admit(peer, new Dead(heartbeat), now, now)) {
             return forget(peer, now);
         }
         Owner owner = owners.find(peer).orElseThrow();
-        MemberSummary left =
-                new MemberSummary(
-                        peer, new StateVersion(incarnation, StateVersion.LEFT), heartbeat);
+        PeerSummary left =
+                new PeerSummary(peer, new StateVersion(incarnation, StateVersion.LEFT), heartbeat);
         owners.take(
                 owner, new OwnerState(left, Map.of(), VerificationResult.NONE, description), now);
         announce.accept(summaries.state(owner, now));

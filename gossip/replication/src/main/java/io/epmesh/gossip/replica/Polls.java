@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Carries a status query over existing connections, also to members that the asking peer (the
+/// Carries a status query over existing connections, also to peers that the asking peer (the
 /// origin) cannot reach. The request, a poll, is broadcast, and each answer returns along the path
 /// that the poll took. Owned by the gossip thread.
 final class Polls {
@@ -24,7 +24,7 @@ final class Polls {
 
     private record Id(PeerId origin, long nonce) {}
 
-    /// @param answered the members whose answers have been sent back
+    /// @param answered the peers whose answers have been sent back
     private record Arrival(PeerId from, long at, Set<PeerId> answered) {}
 
     Polls(PeerId self, Broadcast broadcast, Outbox outbox) {
@@ -33,9 +33,9 @@ final class Polls {
         this.outbox = outbox;
     }
 
-    void send(long nonce, List<PeerId> members) {
-        if (!members.isEmpty()) {
-            broadcast.spread(new Poll(self, nonce, members), self);
+    void send(long nonce, List<PeerId> knownPeers) {
+        if (!knownPeers.isEmpty()) {
+            broadcast.spread(new Poll(self, nonce, knownPeers), self);
         }
     }
 
@@ -63,7 +63,7 @@ final class Polls {
                 .nonce()
                 .map(nonce -> seen.get(new Id(answer.origin(), nonce)))
                 .ifPresent(arrival -> {
-                    if (arrival.answered().add(answer.member())) {
+                    if (arrival.answered().add(answer.knownPeer())) {
                         outbox.send(arrival.from(), answer);
                     }
                 });

@@ -19,7 +19,7 @@ import io.epmesh.gossip.mappings.MappingReplica;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.membership.Broadcast;
-import io.epmesh.gossip.membership.Member;
+import io.epmesh.gossip.membership.KnownPeer;
 import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.status.Vitals;
 import io.epmesh.gossip.wire.Arrival;
@@ -32,11 +32,11 @@ import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.MappingWrites;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.MappingsState;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Part;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Poll;
 import io.epmesh.gossip.wire.Message.PollAnswer;
@@ -67,8 +67,8 @@ import org.pcollections.PMap;
 /// ```
 ///
 /// Each change is broadcast as an update. Peers also compare digests, and pull what they have
-/// missed. A *member summary* holds one peer's state version and liveness. The entries of a peer
-/// that counts as dead are *orphaned*.
+/// missed. A *peer summary* holds one peer's state version and liveness. The entries of a peer that
+/// counts as dead are *orphaned*.
 public final class Replica {
     private final PeerId self;
     private final OwnEntries own;
@@ -79,7 +79,7 @@ public final class Replica {
     private final Membership membership;
     private final Broadcast broadcast;
     private final CatchUp catchUp;
-    private final MemberSummaryMerger summaries;
+    private final PeerSummaryMerger summaries;
     private final MappingReplica mappings;
     private final AntiEntropy antiEntropy;
     private final StatusQueryProtocol statusQueries;
@@ -116,7 +116,7 @@ public final class Replica {
         this.outbox = new Outbox(parts, this::header);
         this.membership =
                 new Membership(
-                        owners.members(),
+                        owners.knownPeers(),
                         own.stateVersion().incarnation(),
                         outbox,
                         new Payload(),
@@ -124,7 +124,7 @@ public final class Replica {
                         now);
         this.broadcast = membership.broadcast();
         this.catchUp = new CatchUp(owners, membership.roundTrips());
-        this.summaries = new MemberSummaryMerger(owners, membership, outbox);
+        this.summaries = new PeerSummaryMerger(owners, membership, outbox);
         this.mappings = new MappingReplica(restored, publisher.mappingsChanged());
         this.writes = new Writes(random);
         this.brought = new BroughtConflicts(mappings, writes);
@@ -272,11 +272,11 @@ public final class Replica {
         brought.set(before);
     }
 
-    /// When each member was last heard; see [Member#silentSince]. The result does not change, and
+    /// When each peer was last heard; see [KnownPeer#silentSince]. The result does not change, and
     /// any thread may read it.
     public Function<PeerId, Optional<Long>> heardAt() {
-        Map<PeerId, Member> table = owners.members().table();
-        return id -> Optional.ofNullable(table.get(id)).map(Member::silentSince);
+        Map<PeerId, KnownPeer> table = owners.knownPeers().table();
+        return id -> Optional.ofNullable(table.get(id)).map(KnownPeer::silentSince);
     }
 
     /// The measured round trips. The result does not change, and any thread may read it.
@@ -375,7 +375,7 @@ public final class Replica {
             case Alive _ -> {}
             case Ping ping -> membership.pinged(sender, ping, now);
             case Report report ->
-                    report.summaries().forEach(memberSummary -> learn(header, memberSummary, now));
+                    report.summaries().forEach(peerSummary -> learn(header, peerSummary, now));
             case Summary summary -> {
                 if (summary.nonce().isEmpty()) {
                     membership.probed(sender, summary, now);
@@ -386,8 +386,7 @@ public final class Replica {
             }
             case OwnersPull pull -> {
                 statusQueries.heard(sender, pull, now);
-                pull.summaries()
-                        .forEach(memberSummary -> summaries.read(header, memberSummary, now));
+                pull.summaries().forEach(peerSummary -> summaries.read(header, peerSummary, now));
                 antiEntropy.answer(header, pull, now);
             }
             case OwnerDelta delta -> update(header, new BroadcastUpdate(sender, delta), now);
@@ -428,8 +427,8 @@ public final class Replica {
                     case OwnerDelta delta ->
                             ownerDelta(header.sender(), update.origin(), delta, now);
                     case OwnerState state -> {
-                        summaries.read(header, state.memberSummary(), now);
-                        yield owners.find(state.memberSummary().owner())
+                        summaries.read(header, state.peerSummary(), now);
+                        yield owners.find(state.peerSummary().owner())
                                 .filter(owner -> owners.take(owner, state, now))
                                 .isPresent();
                     }
@@ -454,12 +453,12 @@ public final class Replica {
 
     /// Applies what `reporter` says about an owner, and asks for entries that it has and this peer
     /// has not.
-    private void learn(Header reporter, MemberSummary memberSummary, long now) {
-        summaries.read(reporter, memberSummary, now);
-        owners.find(memberSummary.owner())
+    private void learn(Header reporter, PeerSummary peerSummary, long now) {
+        summaries.read(reporter, peerSummary, now);
+        owners.find(peerSummary.owner())
                 .filter(owner ->
                         owner.isBehind()
-                                && memberSummary.stateVersion().isAfter(owner.stateVersion()))
+                                && peerSummary.stateVersion().isAfter(owner.stateVersion()))
                 .ifPresent(owner -> antiEntropy.pull(owner, reporter.sender(), now));
     }
 
@@ -478,8 +477,8 @@ public final class Replica {
 
     /// Applies the answer to a pull. If the owner itself sent it, other peers may not know it yet.
     private void ownerState(Header reporter, OwnerState state, long now) {
-        summaries.read(reporter, state.memberSummary(), now);
-        owners.find(state.memberSummary().owner())
+        summaries.read(reporter, state.peerSummary(), now);
+        owners.find(state.peerSummary().owner())
                 .filter(owner -> owners.take(owner, state, now))
                 .ifPresent(owner -> {
                     if (owner.id().equals(reporter.sender())) {
@@ -513,7 +512,7 @@ public final class Replica {
         }
 
         @Override
-        public Optional<MemberSummary> memberSummary(PeerId id, long now) {
+        public Optional<PeerSummary> peerSummary(PeerId id, long now) {
             return id.equals(self)
                     ? Optional.of(summaries.own())
                     : owners.find(id).map(owner -> summaries.of(owner, now));

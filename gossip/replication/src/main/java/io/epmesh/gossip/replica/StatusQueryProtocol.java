@@ -16,8 +16,8 @@ import io.epmesh.gossip.status.Reach;
 import io.epmesh.gossip.status.Vitals;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnersPull;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Poll;
 import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Message.Summary;
@@ -186,9 +186,9 @@ public final class StatusQueryProtocol {
 
     void heard(PollAnswer answer, long now) {
         if (answer.origin().equals(self)) {
-            measure(answer.member(), answer.summary(), now);
-            rounds.forEach(round -> round.polled(answer.member(), answer.summary(), now));
-            barrier.answered(answer.member(), answer.summary(), now);
+            measure(answer.knownPeer(), answer.summary(), now);
+            rounds.forEach(round -> round.polled(answer.knownPeer(), answer.summary(), now));
+            barrier.answered(answer.knownPeer(), answer.summary(), now);
         } else {
             polls.sendBack(answer);
         }
@@ -223,17 +223,17 @@ public final class StatusQueryProtocol {
                 false, antiEntropy.digest(), Optional.of(request), Optional.of(vitals.get()));
     }
 
-    private List<Difference> differences(List<MemberSummary> summaries, long now) {
-        Map<PeerId, MemberSummary> here = byOwner(antiEntropy.memberSummaries(now));
-        Map<PeerId, MemberSummary> there = byOwner(summaries);
+    private List<Difference> differences(List<PeerSummary> summaries, long now) {
+        Map<PeerId, PeerSummary> here = byOwner(antiEntropy.peerSummaries(now));
+        Map<PeerId, PeerSummary> there = byOwner(summaries);
         Set<PeerId> all = new TreeSet<>(here.keySet());
         all.addAll(there.keySet());
         List<Difference> differences = new ArrayList<>();
         for (PeerId owner : all) {
-            Optional<MemberSummary> ours = Optional.ofNullable(here.get(owner));
-            Optional<MemberSummary> theirs = Optional.ofNullable(there.get(owner));
-            StateVersion held = ours.map(MemberSummary::stateVersion).orElse(StateVersion.NONE);
-            StateVersion known = theirs.map(MemberSummary::stateVersion).orElse(StateVersion.NONE);
+            Optional<PeerSummary> ours = Optional.ofNullable(here.get(owner));
+            Optional<PeerSummary> theirs = Optional.ofNullable(there.get(owner));
+            StateVersion held = ours.map(PeerSummary::stateVersion).orElse(StateVersion.NONE);
+            StateVersion known = theirs.map(PeerSummary::stateVersion).orElse(StateVersion.NONE);
             long missing = changes(known, held);
             long ahead = changes(held, known);
             if (missing > 0 || ahead > 0 || !agreeOnStatus(ours, theirs)) {
@@ -243,9 +243,9 @@ public final class StatusQueryProtocol {
         return differences;
     }
 
-    private static Map<PeerId, MemberSummary> byOwner(List<MemberSummary> summaries) {
-        Map<PeerId, MemberSummary> byOwner = new HashMap<>();
-        summaries.forEach(memberSummary -> byOwner.put(memberSummary.owner(), memberSummary));
+    private static Map<PeerId, PeerSummary> byOwner(List<PeerSummary> summaries) {
+        Map<PeerId, PeerSummary> byOwner = new HashMap<>();
+        summaries.forEach(peerSummary -> byOwner.put(peerSummary.owner(), peerSummary));
         return byOwner;
     }
 
@@ -262,7 +262,7 @@ public final class StatusQueryProtocol {
 
     /// Whether both peers agree on an owner's liveness, quarantine and verification. Both summaries
     /// must have the same state version.
-    private boolean agreeOnStatus(Optional<MemberSummary> ours, Optional<MemberSummary> theirs) {
+    private boolean agreeOnStatus(Optional<PeerSummary> ours, Optional<PeerSummary> theirs) {
         if (ours.isEmpty() || theirs.isEmpty() || ours.get().stateVersion().isLeft()) {
             return true;
         }

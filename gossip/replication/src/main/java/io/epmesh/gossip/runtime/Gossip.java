@@ -95,7 +95,7 @@ public final class Gossip implements AutoCloseable {
     private final Inbox inbox;
     private final Traffic sent = new Traffic();
     private final Traffic received = new Traffic();
-    private final Progress progress = new Progress();
+    private final ThreadProgress progress = new ThreadProgress();
     private final Watchdog watchdog = new Watchdog();
     private final Map<Long, CompletableFuture<WriteOutcome>> writes = new HashMap<>();
     private final AtomicBoolean ownDirty = new AtomicBoolean();
@@ -224,11 +224,11 @@ public final class Gossip implements AutoCloseable {
         return network.isOnlySeed();
     }
 
-    /// Waits until this peer has the mappings of the other members, or for at most three seconds on
+    /// Waits until this peer has the mappings of the other peers, or for at most three seconds on
     /// fast links.
     ///
-    /// @param missesMembers whether members of an earlier run have not appeared yet
-    /// @return the members whose writes it may lack; fails with [UnavailableException] if this peer
+    /// @param missesMembers whether peers of an earlier run have not appeared yet
+    /// @return the peers whose writes it may lack; fails with [UnavailableException] if this peer
     ///   cannot ask
     public CompletionStage<Set<PeerId>> catchUp(BooleanSupplier missesMembers) {
         CompletableFuture<Set<PeerId>> answer = new CompletableFuture<>();

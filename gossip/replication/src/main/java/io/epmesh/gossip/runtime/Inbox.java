@@ -133,7 +133,7 @@ final class Inbox {
     /// from being handled.
     ///
     /// @param progress told when the thread waits, and when it starts another event
-    void take(Replica replica, long nanos, Progress progress) throws InterruptedException {
+    void take(Replica replica, long nanos, ThreadProgress progress) throws InterruptedException {
         progress.waiting();
         Event event = queue.poll(nanos, TimeUnit.NANOSECONDS);
         progress.working();

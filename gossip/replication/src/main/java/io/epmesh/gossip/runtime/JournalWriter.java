@@ -68,7 +68,7 @@ final class JournalWriter {
     private final Listener listener;
     private final BlockingQueue<Task> queue = new ArrayBlockingQueue<>(QUEUE);
     private final Thread thread;
-    private final Progress progress = new Progress();
+    private final ThreadProgress progress = new ThreadProgress();
     private final Histogram syncs = new Histogram();
 
     /// Whether a rewrite is needed. Set by either thread, cleared by the gossip thread.
@@ -135,7 +135,7 @@ final class JournalWriter {
         return failure;
     }
 
-    Progress progress() {
+    ThreadProgress progress() {
         return progress;
     }
 

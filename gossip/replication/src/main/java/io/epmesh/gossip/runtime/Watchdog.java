@@ -28,18 +28,18 @@ final class Watchdog {
 
     private static final class Watched {
         final Thread thread;
-        final Progress progress;
+        final ThreadProgress progress;
         long currentTask;
         int checks;
 
-        Watched(Thread thread, Progress progress) {
+        Watched(Thread thread, ThreadProgress progress) {
             this.thread = thread;
             this.progress = progress;
         }
     }
 
     /// Must be called before [#start].
-    void watch(Thread thread, Progress progress) {
+    void watch(Thread thread, ThreadProgress progress) {
         watched.add(new Watched(thread, progress));
     }
 

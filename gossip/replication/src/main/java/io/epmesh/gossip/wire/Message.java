@@ -37,7 +37,7 @@ public sealed interface Message {
     record Ping(PeerId target, Heartbeat known) implements Message {}
 
     /// What the sender knows about other peers.
-    record Report(List<MemberSummary> summaries) implements Message {}
+    record Report(List<PeerSummary> summaries) implements Message {}
 
     /// The digests of the sender's state.
     ///
@@ -75,7 +75,7 @@ public sealed interface Message {
     /// @param relies whether the sender wants the receiver as a neighbour, even if they are not
     ///   adjacent on the membership rings
     /// @param seeks whether the probe was sent to an address in search of peers, not to a known
-    ///   member; returned with the answer
+    ///   peer; returned with the answer
     /// @param roundTrip the sender's estimate for the link to the receiver, if that is slow
     record Probe(long number, boolean relies, boolean seeks, RoundTrip roundTrip) {
         /// Creates an answer, or a probe that reports no slow link.
@@ -84,20 +84,19 @@ public sealed interface Message {
         }
     }
 
-    /// The request of a status query, broadcast for the members that `origin` does not ask
-    /// directly.
+    /// The request of a status query, broadcast for the peers that `origin` does not ask directly.
     record Poll(PeerId origin, long nonce, List<PeerId> asked) implements Message {}
 
     /// An answer on its way back along the path of its [Poll].
-    record PollAnswer(PeerId origin, PeerId member, Summary summary) implements Message {}
+    record PollAnswer(PeerId origin, PeerId knownPeer, Summary summary) implements Message {}
 
-    /// Requests the entries and verifications that are newer than those in the given member
+    /// Requests the entries and verifications that are newer than those in the given peer
     /// summaries.
     ///
     /// @param all whether the summaries cover every owner that the sender knows, so that unlisted
     ///   owners are requested too
     /// @param mayPullBack whether the receiver may in turn pull what is newer at the sender
-    record OwnersPull(boolean all, boolean mayPullBack, List<MemberSummary> summaries)
+    record OwnersPull(boolean all, boolean mayPullBack, List<PeerSummary> summaries)
             implements Message {}
 
     /// Changes of the sender's own entries, from the version `base` to `version`.
@@ -122,16 +121,14 @@ public sealed interface Message {
     /// @param description the entry in which the owner described itself. It is sent only for an
     ///   owner that has left, and is empty if the sender has not kept it
     record OwnerState(
-            MemberSummary memberSummary,
+            PeerSummary peerSummary,
             Map<Key, Bytes> entries,
             VerificationResult verification,
             Bytes description)
             implements Message {
         public OwnerState(
-                MemberSummary memberSummary,
-                Map<Key, Bytes> entries,
-                VerificationResult verification) {
-            this(memberSummary, entries, verification, Bytes.EMPTY);
+                PeerSummary peerSummary, Map<Key, Bytes> entries, VerificationResult verification) {
+            this(peerSummary, entries, verification, Bytes.EMPTY);
         }
     }
 
@@ -177,8 +174,8 @@ public sealed interface Message {
     /// A message of a type that only newer versions know.
     record Unknown(int type) implements Message {}
 
-    /// A summary of one member, the owner, as the sender knows it: its versions and liveness,
-    /// without its entries.
+    /// A summary of one peer, the owner, as the sender knows it: its versions and liveness, without
+    /// its entries.
     ///
     /// @param stateVersion the version of the entries that the sender holds
     /// @param marks the owner's status flags
@@ -186,7 +183,7 @@ public sealed interface Message {
     /// @param version of the entries that the owner announced with that heartbeat
     /// @param ageMillis since the owner was last known to be running, capped at 32 bits
     /// @param verification the verification that the sender holds, without its check results
-    record MemberSummary(
+    record PeerSummary(
             PeerId owner,
             StateVersion stateVersion,
             Set<Mark> marks,
@@ -195,7 +192,7 @@ public sealed interface Message {
             long ageMillis,
             VerificationResult verification) {
         /// A summary without marks, age or verification, as an owner sends about itself.
-        public MemberSummary(PeerId owner, StateVersion stateVersion, Heartbeat heartbeat) {
+        public PeerSummary(PeerId owner, StateVersion stateVersion, Heartbeat heartbeat) {
             this(
                     owner,
                     stateVersion,
@@ -215,10 +212,10 @@ public sealed interface Message {
             return now - ageMillis * 1_000_000;
         }
 
-        public MemberSummary with(Mark mark) {
+        public PeerSummary with(Mark mark) {
             Set<Mark> more = EnumSet.of(mark);
             more.addAll(marks);
-            return new MemberSummary(
+            return new PeerSummary(
                     owner, stateVersion, more, heartbeat, version, ageMillis, verification);
         }
 

@@ -1,7 +1,7 @@
 package io.epmesh.gossip.wire;
 
-import static io.epmesh.gossip.wire.MappingCodec.KEY_BYTES;
-import static io.epmesh.gossip.wire.MappingCodec.MAX_LIST;
+import static io.epmesh.gossip.wire.StoredMappingCodec.KEY_BYTES;
+import static io.epmesh.gossip.wire.StoredMappingCodec.MAX_LIST;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldReader;
@@ -22,11 +22,11 @@ import io.epmesh.gossip.wire.Message.MappingWrites;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.MappingsState;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Part;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Poll;
 import io.epmesh.gossip.wire.Message.PollAnswer;
@@ -102,14 +102,14 @@ public final class MessageCodec {
     private static final int TYPE_OFFSET = 3;
 
     private static final int PEER_BYTES = 16;
-    private static final int MEMBER_SUMMARY_BYTES = 16 + 16 + 1 + 16 + 8 + 4 + 16 + 8 + 16;
+    private static final int PEER_SUMMARY_BYTES = 16 + 16 + 1 + 16 + 8 + 4 + 16 + 8 + 16;
     private static final int VECTOR_ENTRY_BYTES = 16 + 8 + 8;
     private static final int PUT_BYTES = 2 + 2 + 2;
     private static final int CHECK_RESULT_BYTES = KEY_BYTES + 1;
     private static final int BUNDLED_BYTES = 1 + 4;
 
-    /// The maximum number of member summaries in a message: all other peers, plus the sender.
-    private static final int MAX_MEMBER_SUMMARIES = Limits.OWNERS + 1;
+    /// The maximum number of peer summaries in a message: all other peers, plus the sender.
+    private static final int MAX_PEER_SUMMARIES = Limits.OWNERS + 1;
 
     private MessageCodec() {}
 
@@ -147,7 +147,7 @@ public final class MessageCodec {
             }
             case PollAnswer answer ->
                     SummaryCodec.write(
-                            out.put(answer.origin()).put(answer.member()), answer.summary());
+                            out.put(answer.origin()).put(answer.knownPeer()), answer.summary());
             case OwnersPull pull ->
                     summaries(
                             out.u8((pull.all() ? 1 : 0) | (pull.mayPullBack() ? 2 : 0)),
@@ -156,10 +156,10 @@ public final class MessageCodec {
             case OwnerState state -> ownerState(out, state);
             case VerificationReport verificationReport ->
                     verificationReport(out, verificationReport);
-            case MappingWrites writes -> MappingCodec.writes(out, writes.writes());
+            case MappingWrites writes -> StoredMappingCodec.writes(out, writes.writes());
             case MappingsPull pull -> mappingsPull(out, pull);
             case MappingsState state ->
-                    MappingCodec.states(out.i64(state.asker()), state.writers());
+                    StoredMappingCodec.states(out.i64(state.asker()), state.writers());
             case Part part ->
                     out.i64(part.stream()).u32(part.index()).u32(part.count()).raw(part.slice());
             case BroadcastUpdate update ->
@@ -210,9 +210,10 @@ public final class MessageCodec {
             }
             case OWNER_DELTA -> delta(in);
             case OWNER_STATE -> ownerState(in);
-            case MAPPING_WRITES -> new MappingWrites(MappingCodec.writes(in));
+            case MAPPING_WRITES -> new MappingWrites(StoredMappingCodec.writes(in));
             case MAPPINGS_PULL -> mappingsPull(in);
-            case MAPPINGS_STATE -> new MappingsState(in.i64("asker", 0), MappingCodec.states(in));
+            case MAPPINGS_STATE ->
+                    new MappingsState(in.i64("asker", 0), StoredMappingCodec.states(in));
             case PART -> part(in);
             case VERIFICATION_REPORT -> verificationReport(in);
             case UPDATE -> {
@@ -280,18 +281,18 @@ public final class MessageCodec {
         return new StateVersion(in.i64("incarnation", 0), in.i64("version", 0));
     }
 
-    private static void summaries(FieldWriter out, Collection<MemberSummary> summaries) {
+    private static void summaries(FieldWriter out, Collection<PeerSummary> summaries) {
         out.u32(summaries.size());
-        for (MemberSummary summary : summaries) {
+        for (PeerSummary summary : summaries) {
             summary(out, summary);
         }
     }
 
-    private static List<MemberSummary> summaries(FieldReader in) {
-        return in.list("owners", MAX_MEMBER_SUMMARIES, MEMBER_SUMMARY_BYTES, MessageCodec::summary);
+    private static List<PeerSummary> summaries(FieldReader in) {
+        return in.list("owners", MAX_PEER_SUMMARIES, PEER_SUMMARY_BYTES, MessageCodec::summary);
     }
 
-    private static void summary(FieldWriter out, MemberSummary summary) {
+    private static void summary(FieldWriter out, PeerSummary summary) {
         stateVersion(out.put(summary.owner()), summary.stateVersion());
         int flags = 0;
         for (Mark mark : summary.marks()) {
@@ -302,8 +303,8 @@ public final class MessageCodec {
         verification(out, summary.verification());
     }
 
-    private static MemberSummary summary(FieldReader in) {
-        return new MemberSummary(
+    private static PeerSummary summary(FieldReader in) {
+        return new PeerSummary(
                 PeerId.read(in),
                 stateVersion(in),
                 marks(in.u8("marks")),
@@ -370,16 +371,16 @@ public final class MessageCodec {
     }
 
     private static void ownerState(FieldWriter out, OwnerState state) {
-        summary(out, state.memberSummary());
+        summary(out, state.peerSummary());
         entries(out, state.entries());
         checkResults(out, state.verification());
-        if (state.memberSummary().stateVersion().isLeft()) {
+        if (state.peerSummary().stateVersion().isLeft()) {
             out.bytes(state.description());
         }
     }
 
     private static OwnerState ownerState(FieldReader in) {
-        MemberSummary summary = summary(in);
+        PeerSummary summary = summary(in);
         return new OwnerState(
                 summary,
                 entries(in),

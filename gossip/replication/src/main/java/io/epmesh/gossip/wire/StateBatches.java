@@ -41,9 +41,9 @@ public final class StateBatches {
     }
 
     private static long size(WriterState state) {
-        long bytes = MappingCodec.STATE_BYTES + 8L * state.doomed().size();
+        long bytes = StoredMappingCodec.STATE_BYTES + 8L * state.doomed().size();
         for (LiveWrite write : state.live()) {
-            bytes += MappingCodec.LIVE_BYTES + write.bytes();
+            bytes += StoredMappingCodec.LIVE_BYTES + write.bytes();
         }
         return bytes;
     }

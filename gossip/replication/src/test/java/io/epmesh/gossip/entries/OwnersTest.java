@@ -12,13 +12,13 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.StateVersion;
-import io.epmesh.gossip.membership.MemberState.Alive;
-import io.epmesh.gossip.membership.MemberState.Dead;
+import io.epmesh.gossip.membership.PeerState.Alive;
+import io.epmesh.gossip.membership.PeerState.Dead;
 import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.Message;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnerState;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.VerificationResult;
 import java.util.HashMap;
 import java.util.List;
@@ -218,7 +218,7 @@ class OwnersTest {
                 .returns(Phase.LIVING, OwnerView::phase)
                 .returns(new StateVersion(5, 3), OwnerView::stateVersion);
         assertThat(owner.entries()).isEmpty();
-        assertThat(owner.memberSummary(Set.of(), 0).is(Message.Mark.QUARANTINED)).isTrue();
+        assertThat(owner.peerSummary(Set.of(), 0).is(Message.Mark.QUARANTINED)).isTrue();
         owners.take(
                 owner, state(new StateVersion(5, 4), Map.of(Y, V), VerificationResult.NONE), NOW);
         assertThat(owner.view().quarantined()).isFalse();
@@ -257,7 +257,7 @@ class OwnersTest {
         owners.take(
                 owner,
                 new OwnerState(
-                        seen.memberSummary(Set.of(), 0), seen.entries(), VerificationResult.NONE),
+                        seen.peerSummary(Set.of(), 0), seen.entries(), VerificationResult.NONE),
                 NOW);
         assertThat(owner.view().quarantined()).isTrue();
         assertThat(owner.stateVersion()).isEqualTo(new StateVersion(5, 3));
@@ -277,7 +277,7 @@ class OwnersTest {
         Owner owner = living(owners, new StateVersion(5, 2), Map.of(X, V));
         Map<Long, String> seen = new HashMap<>();
         seen.put(owners.fingerprint(), "living");
-        owners.members().merge(OTHER, new Dead(owner.heartbeat()), NOW);
+        owners.knownPeers().merge(OTHER, new Dead(owner.heartbeat()), NOW);
         seen.put(owners.fingerprint(), "orphaned");
         owners.applyVerification(owner, verification(5, 1, 1, SELF));
         seen.put(owners.fingerprint(), "judged");
@@ -322,8 +322,8 @@ class OwnersTest {
     private static Owner orphan(
             Owners owners, PeerId id, StateVersion stateVersion, Map<Key, Bytes> entries) {
         Dead dead = new Dead(new Heartbeat(stateVersion.incarnation(), 10));
-        owners.members().admit(id, dead, NOW, NOW);
-        owners.members().merge(id, dead, NOW);
+        owners.knownPeers().admit(id, dead, NOW, NOW);
+        owners.knownPeers().merge(id, dead, NOW);
         Owner owner = owners.find(id).orElseThrow();
         owners.take(owner, state(stateVersion, entries, VerificationResult.NONE), NOW);
         assertThat(owner.isOrphaned()).isTrue();
@@ -337,8 +337,8 @@ class OwnersTest {
 
     private static OwnerState state(
             StateVersion stateVersion, Map<Key, Bytes> entries, VerificationResult verification) {
-        MemberSummary memberSummary =
-                new MemberSummary(
+        PeerSummary peerSummary =
+                new PeerSummary(
                         OTHER,
                         stateVersion,
                         Set.of(),
@@ -346,7 +346,7 @@ class OwnersTest {
                         stateVersion.version(),
                         0,
                         verification.withoutCheckResults());
-        return new OwnerState(memberSummary, entries, verification);
+        return new OwnerState(peerSummary, entries, verification);
     }
 
     private static VerificationResult verification(
@@ -359,6 +359,6 @@ class OwnersTest {
     }
 
     private static void hear(Owners owners, Owner owner, Heartbeat heartbeat) {
-        owners.members().merge(owner.id(), new Alive(heartbeat), NOW);
+        owners.knownPeers().merge(owner.id(), new Alive(heartbeat), NOW);
     }
 }

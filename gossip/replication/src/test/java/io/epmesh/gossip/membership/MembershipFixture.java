@@ -6,11 +6,11 @@ import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.StateVersion;
-import io.epmesh.gossip.membership.MemberState.Alive;
+import io.epmesh.gossip.membership.PeerState.Alive;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.MemberSummary;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Probe;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.MessageCodec;
@@ -27,9 +27,9 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 
-/// A fixture of one peer with three members. Members answer probes unless they are in `silent` (the
-/// network reports them unreachable) or `slow` (it reports nothing). The peer's timeout multiplier
-/// is 1 when a test starts.
+/// A fixture of one peer that knows three others. These answer probes unless they are in `silent`
+/// (the network reports them unreachable) or `slow` (it reports nothing). The peer's timeout
+/// multiplier is 1 when a test starts.
 abstract class MembershipFixture {
     static final long MILLI = 1_000_000L;
     static final PeerId SELF = new PeerId(0, 1);
@@ -44,10 +44,10 @@ abstract class MembershipFixture {
     final Set<PeerId> connecting = new HashSet<>();
     final Set<PeerId> relying = new HashSet<>();
     final List<SentMessage> sent = new ArrayList<>();
-    final Members members = new Members(SELF);
+    final KnownPeers knownPeers = new KnownPeers(SELF);
     private final Outbox outbox = new Outbox(new Parts(), () -> new Header(SELF, heartbeat(1), 1));
     final Membership membership =
-            new Membership(members, 5, outbox, new Payload(), new SplittableRandom(1), now);
+            new Membership(knownPeers, 5, outbox, new Payload(), new SplittableRandom(1), now);
 
     record SentMessage(PeerId to, Message message) {}
 
@@ -59,11 +59,11 @@ abstract class MembershipFixture {
     }
 
     void meet(PeerId id) {
-        members.admit(id, new Alive(heartbeat(1)), now, now);
+        knownPeers.admit(id, new Alive(heartbeat(1)), now, now);
         membership.heard(id, heartbeat(1), now);
     }
 
-    /// Makes the mesh too large for all to be neighbours, and returns a member that is not one.
+    /// Makes the mesh too large for all to be neighbours, and returns a peer that is not one.
     PeerId grow() {
         List<PeerId> more = IntStream.range(0, 50).mapToObj(i -> new PeerId(1, i)).toList();
         more.forEach(this::meet);
@@ -80,7 +80,7 @@ abstract class MembershipFixture {
     void tell(PeerId reporter, PeerId subject, long heartbeat, long ageMillis, Mark... marks) {
         membership.reported(
                 reporter,
-                memberSummary(subject, heartbeat(heartbeat), ageMillis, Set.of(marks)),
+                peerSummary(subject, heartbeat(heartbeat), ageMillis, Set.of(marks)),
                 now);
     }
 
@@ -90,7 +90,7 @@ abstract class MembershipFixture {
     }
 
     void answer(PeerId id, Probe probe) {
-        membership.heard(id, members.state(id).heartbeat(), now);
+        membership.heard(id, knownPeers.state(id).heartbeat(), now);
         Probe echo = new Probe(probe.number(), relying.contains(id), probe.seeks());
         membership.probed(id, new Summary(false, DIGEST, Optional.of(echo)), now);
     }
@@ -145,12 +145,12 @@ abstract class MembershipFixture {
     }
 
     Set<Mark> marks(PeerId id) {
-        return membership.marks(members.find(id).orElseThrow(), now);
+        return membership.marks(knownPeers.find(id).orElseThrow(), now);
     }
 
-    private static MemberSummary memberSummary(
+    private static PeerSummary peerSummary(
             PeerId id, Heartbeat heartbeat, long ageMillis, Set<Mark> marks) {
-        return new MemberSummary(
+        return new PeerSummary(
                 id, StateVersion.NONE, marks, heartbeat, 1, ageMillis, VerificationResult.NONE);
     }
 
@@ -161,13 +161,12 @@ abstract class MembershipFixture {
         }
 
         @Override
-        public Optional<MemberSummary> memberSummary(PeerId id, long at) {
+        public Optional<PeerSummary> peerSummary(PeerId id, long at) {
             return Optional.of(
                     id.equals(SELF)
-                            ? MembershipFixture.memberSummary(
-                                    id, membership.heartbeat(), 0, Set.of())
-                            : MembershipFixture.memberSummary(
-                                    id, members.state(id).heartbeat(), 0, marks(id)));
+                            ? MembershipFixture.peerSummary(id, membership.heartbeat(), 0, Set.of())
+                            : MembershipFixture.peerSummary(
+                                    id, knownPeers.state(id).heartbeat(), 0, marks(id)));
         }
     }
 }

@@ -3,9 +3,9 @@ package io.epmesh.gossip.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.membership.MemberState.Alive;
-import io.epmesh.gossip.membership.MemberState.Dead;
-import io.epmesh.gossip.membership.MemberState.Suspect;
+import io.epmesh.gossip.membership.PeerState.Alive;
+import io.epmesh.gossip.membership.PeerState.Dead;
+import io.epmesh.gossip.membership.PeerState.Suspect;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Mark;
 import io.epmesh.gossip.wire.Message.Ping;
@@ -37,7 +37,7 @@ class ProbesTest extends MembershipFixture {
         assertThat(receivers(Summary.class)).containsExactly(B, C, A);
     }
 
-    /// If new members were probed first, a steady stream of them would keep an old neighbour from
+    /// If new peers were probed first, a steady stream of them would keep an old neighbour from
     /// being probed.
     @Test
     void newcomers_oneInEachPeriod_doNotDelayTheDeathOfANeighbour() {
@@ -48,7 +48,7 @@ class ProbesTest extends MembershipFixture {
             run(1_500);
         }
 
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
     }
 
     @Test
@@ -64,7 +64,7 @@ class ProbesTest extends MembershipFixture {
         silent.add(A);
         run(8_500);
 
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
     }
 
     @Test
@@ -76,14 +76,14 @@ class ProbesTest extends MembershipFixture {
         assertThat(receivers(Ping.class)).containsExactly(A);
         run(1_000);
         assertThat(receivers(Ping.class)).containsOnly(A, B, C);
-        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Alive.class);
         run(100);
-        assertThat(members.state(A)).isInstanceOf(Suspect.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Suspect.class);
         assertThat(receivers(Report.class)).contains(B, C);
         run(1_900);
-        assertThat(members.state(A)).isInstanceOf(Suspect.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Suspect.class);
         run(1);
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
     }
 
     @Test
@@ -95,9 +95,9 @@ class ProbesTest extends MembershipFixture {
         assertThat(receivers(Ping.class)).containsOnly(A);
         assertThat(receivers(Summary.class)).hasSizeLessThan(9);
         assertThat(membership.neighbours().all()).contains(A);
-        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Alive.class);
         run(4_000);
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
     }
 
     @Test
@@ -107,7 +107,7 @@ class ProbesTest extends MembershipFixture {
 
         run(30_000);
 
-        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Alive.class);
         assertThat(receivers(Ping.class)).containsOnly(A);
     }
 
@@ -131,7 +131,7 @@ class ProbesTest extends MembershipFixture {
             answer(B, new Probe(0, false, false));
         }
         List<PeerId> neighbours = List.copyOf(membership.neighbours().all());
-        slow.addAll(members.table().keySet());
+        slow.addAll(knownPeers.table().keySet());
         probeUnreachable(neighbours.getFirst());
 
         run(15_000);
@@ -161,7 +161,7 @@ class ProbesTest extends MembershipFixture {
             run(100);
         }
 
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
     }
 
     @Test
@@ -171,7 +171,7 @@ class ProbesTest extends MembershipFixture {
         tell(B, A, 2, 0);
         run(5_000);
 
-        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Alive.class);
         assertThat(membership.neighbours().all()).containsOnly(B, C);
         silent.clear();
         run(10_000);
@@ -184,9 +184,9 @@ class ProbesTest extends MembershipFixture {
         run(1_100);
         tell(B, A, 2, 0);
 
-        members.merge(B, new Dead(heartbeat(1)), now);
+        knownPeers.merge(B, new Dead(heartbeat(1)), now);
         run(4_300);
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
     }
 
     @Test
@@ -198,7 +198,7 @@ class ProbesTest extends MembershipFixture {
         probeUnreachable(B);
         run(5_700);
 
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
     }
 
     @Test
@@ -208,7 +208,7 @@ class ProbesTest extends MembershipFixture {
         tell(B, A, 4, 9_000);
         run(2_500);
 
-        assertThat(members.state(A)).isEqualTo(new Dead(heartbeat(4)));
+        assertThat(knownPeers.state(A)).isEqualTo(new Dead(heartbeat(4)));
     }
 
     @Test
@@ -219,9 +219,9 @@ class ProbesTest extends MembershipFixture {
         membership.refused(A, 5, now);
         run(50);
         assertThat(marks(A)).contains(Mark.SUSPECTED, Mark.REFUSED);
-        assertThat(members.state(A)).isInstanceOf(Suspect.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Suspect.class);
         run(300);
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
     }
 
     @Test
@@ -233,7 +233,7 @@ class ProbesTest extends MembershipFixture {
         membership.refused(A, 5, now);
         run(5_000);
 
-        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Alive.class);
     }
 
     @Test
@@ -248,10 +248,10 @@ class ProbesTest extends MembershipFixture {
     @Test
     void peer_thatIsCutOff_findsAllMembersDead() {
         grow();
-        silent.addAll(members.table().keySet());
+        silent.addAll(knownPeers.table().keySet());
         run(15_000);
 
-        assertThat(members.isAlone()).isTrue();
+        assertThat(knownPeers.isAlone()).isTrue();
     }
 
     @Test
@@ -265,7 +265,7 @@ class ProbesTest extends MembershipFixture {
         tell(B, C, 1, 0, Mark.SUSPECTED);
         run(1_900);
         assertThat(receivers(Ping.class)).isEmpty();
-        assertThat(members.state(C)).isInstanceOf(Suspect.class);
+        assertThat(knownPeers.state(C)).isInstanceOf(Suspect.class);
     }
 
     /// A stall is noticed by the first message after it, and again by the late tick.
@@ -279,9 +279,9 @@ class ProbesTest extends MembershipFixture {
         membership.tick(due, now);
 
         run(2_900);
-        assertThat(members.state(A)).isInstanceOf(Suspect.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Suspect.class);
         run(1_100); // the stall has also doubled some timeouts
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
     }
 
     /// The first thing that a resumed peer notices is usually that its connections have ended.
@@ -298,7 +298,7 @@ class ProbesTest extends MembershipFixture {
 
         run(6_100); // the stall has doubled the first timeouts
 
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
     }
 
     @Test
@@ -354,6 +354,6 @@ class ProbesTest extends MembershipFixture {
         membership.refused(A, 4, now);
         run(1_000);
 
-        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Alive.class);
     }
 }

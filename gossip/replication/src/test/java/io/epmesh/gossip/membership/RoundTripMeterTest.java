@@ -60,7 +60,7 @@ class RoundTripMeterTest extends MembershipFixture {
     void deadMember_keepsItsEstimateButIsNotTheSlowest() {
         slowDown(A);
 
-        members.merge(A, new MemberState.Dead(heartbeat(1)), now);
+        knownPeers.merge(A, new PeerState.Dead(heartbeat(1)), now);
 
         assertThat(to(A)).isEqualTo(SECOND);
         assertThat(membership.roundTrips().estimates().slowest()).isEqualTo(RoundTrip.FAST);
@@ -132,12 +132,12 @@ class RoundTripMeterTest extends MembershipFixture {
         assertThat(reportsTo(distant)).isEmpty();
     }
 
-    /// What a member is told in more rounds than the mesh has members.
-    private List<RoundTrip> reportsTo(PeerId member) {
+    /// What a peer is told in more rounds than the mesh has peers.
+    private List<RoundTrip> reportsTo(PeerId knownPeer) {
         List<RoundTrip> reports = new ArrayList<>();
         BiConsumer<PeerId, RoundTrip> collect =
                 (to, estimate) -> {
-                    if (to.equals(member)) {
+                    if (to.equals(knownPeer)) {
                         reports.add(estimate);
                     }
                 };
@@ -147,28 +147,28 @@ class RoundTripMeterTest extends MembershipFixture {
         return reports;
     }
 
-    private void slowDown(PeerId member) {
-        exchange(member, 1_000);
-        exchange(member, 1_000);
+    private void slowDown(PeerId knownPeer) {
+        exchange(knownPeer, 1_000);
+        exchange(knownPeer, 1_000);
     }
 
-    private void exchange(PeerId member, long millis) {
+    private void exchange(PeerId knownPeer, long millis) {
         now += millis * MILLI;
-        membership.roundTrips().measured(member, millis * MILLI, now);
+        membership.roundTrips().measured(knownPeer, millis * MILLI, now);
     }
 
-    private void probeFrom(PeerId member, RoundTrip reported) {
+    private void probeFrom(PeerId knownPeer, RoundTrip reported) {
         Probe probe = new Probe(0, false, false, reported);
-        membership.probed(member, new Summary(true, DIGEST, Optional.of(probe)), now);
+        membership.probed(knownPeer, new Summary(true, DIGEST, Optional.of(probe)), now);
     }
 
-    private RoundTrip to(PeerId member) {
-        return membership.roundTrips().estimates().to(member);
+    private RoundTrip to(PeerId knownPeer) {
+        return membership.roundTrips().estimates().to(knownPeer);
     }
 
-    private RoundTrip reportedTo(PeerId member) {
+    private RoundTrip reportedTo(PeerId knownPeer) {
         return sent.stream()
-                .filter(it -> it.to().equals(member))
+                .filter(it -> it.to().equals(knownPeer))
                 .map(SentMessage::message)
                 .filter(it -> it instanceof Summary summary && summary.answerWanted())
                 .map(it -> ((Summary) it).probe().orElseThrow().roundTrip())

@@ -3,11 +3,11 @@ package io.epmesh.gossip.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.membership.MemberState.Alive;
-import io.epmesh.gossip.membership.MemberState.Dead;
-import io.epmesh.gossip.membership.MemberState.Suspect;
+import io.epmesh.gossip.membership.PeerState.Alive;
+import io.epmesh.gossip.membership.PeerState.Dead;
+import io.epmesh.gossip.membership.PeerState.Suspect;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.MemberSummary;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Report;
 import java.util.List;
@@ -27,7 +27,7 @@ class SuspicionsTest extends MembershipFixture {
         run(100);
         assertThat(receivers(Report.class)).isEmpty();
         run(1_800);
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
     }
 
     @Test
@@ -36,9 +36,9 @@ class SuspicionsTest extends MembershipFixture {
         tell(B, far, 1, 0, Mark.SUSPECTED);
 
         run(3_400);
-        assertThat(members.state(far)).isInstanceOf(Suspect.class);
+        assertThat(knownPeers.state(far)).isInstanceOf(Suspect.class);
         run(100);
-        assertThat(members.state(far)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(far)).isInstanceOf(Dead.class);
         assertThat(membership.statistics().suspicions()).isOne();
     }
 
@@ -50,7 +50,7 @@ class SuspicionsTest extends MembershipFixture {
         run(2_000);
 
         assertThat(receivers(Report.class)).contains(B).doesNotContain(C);
-        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Alive.class);
     }
 
     @Test
@@ -60,7 +60,7 @@ class SuspicionsTest extends MembershipFixture {
         run(2_000);
 
         assertThat(receivers(Report.class)).containsExactly(B);
-        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Alive.class);
     }
 
     @Test
@@ -73,7 +73,7 @@ class SuspicionsTest extends MembershipFixture {
 
         tell(B, far, 8, 9_000, Mark.SUSPECTED);
         run(7_000);
-        assertThat(members.state(far)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(far)).isInstanceOf(Dead.class);
     }
 
     @Test
@@ -90,21 +90,21 @@ class SuspicionsTest extends MembershipFixture {
 
     @Test
     void deadMember_thatSpeaks_isAskedForALaterHeartbeat() {
-        members.merge(A, new Dead(heartbeat(1)), now);
+        knownPeers.merge(A, new Dead(heartbeat(1)), now);
         membership.heard(A, heartbeat(1), now);
         run(0);
 
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
         assertThat(sent).containsExactly(new SentMessage(A, new Ping(A, heartbeat(1))));
     }
 
     @Test
     void deadMember_reportedByAnUnsurePeer_staysDead() {
-        members.merge(A, new Dead(heartbeat(1)), now);
+        knownPeers.merge(A, new Dead(heartbeat(1)), now);
         tell(B, A, 2, 0, Mark.UNSURE);
-        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Dead.class);
         tell(C, A, 2, 3_600_000);
-        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        assertThat(knownPeers.state(A)).isInstanceOf(Alive.class);
     }
 
     /// If a later heartbeat were needed, each new peer would turn its seed's `UNSURE` marks into
@@ -112,24 +112,23 @@ class SuspicionsTest extends MembershipFixture {
     @Test
     void unknownMember_reportedByAnUnsurePeer_needsNoLaterHeartbeat() {
         PeerId id = new PeerId(9, 9);
-        members.admit(id, new Alive(heartbeat(1)), now, now);
+        knownPeers.admit(id, new Alive(heartbeat(1)), now, now);
         tell(B, id, 1, 0, Mark.UNSURE);
-        assertThat(members.state(id)).isInstanceOf(Dead.class);
+        assertThat(knownPeers.state(id)).isInstanceOf(Dead.class);
         tell(C, id, 1, 0);
-        assertThat(members.state(id)).isInstanceOf(Alive.class);
+        assertThat(knownPeers.state(id)).isInstanceOf(Alive.class);
     }
 
-    /// The reported time since a living member was last heard must be the real time, without a cap.
+    /// The reported time since a living peer was last heard must be the real time, without a cap.
     @Test
     void member_thatIsNotANeighbour_keepsTheTimeWhenItWasHeard() {
         PeerId far = grow();
         run(60_000);
 
-        assertThat(members.find(far).orElseThrow().age(now)).isEqualTo(60_000 * MILLI);
+        assertThat(knownPeers.find(far).orElseThrow().age(now)).isEqualTo(60_000 * MILLI);
     }
 
-    /// If each timer sent its own message, losing many members would cost a message for each of
-    /// them.
+    /// If each timer sent its own message, losing many peers would cost a message for each of them.
     @Test
     void suspicions_thatAreRepeated_shareMessages() {
         grow();
@@ -171,21 +170,20 @@ class SuspicionsTest extends MembershipFixture {
                                         it instanceof Report report
                                                 ? report.summaries().stream()
                                                 : Stream.empty())
-                                .map(MemberSummary::owner))
+                                .map(PeerSummary::owner))
                 .containsAll(suspects);
     }
 
-    /// If such a member were dropped at once, this peer would only learn of it again from the
-    /// others.
+    /// If such a peer were dropped at once, this peer would only learn of it again from the others.
     @Test
     void unknownMember_thatAnUnsurePeerHasNotHeardForDays_isKept() {
         PeerId id = new PeerId(9, 9);
         long silence = TimeUnit.DAYS.toMillis(2);
-        members.admit(id, new Alive(heartbeat(1)), now - silence * MILLI, now);
+        knownPeers.admit(id, new Alive(heartbeat(1)), now - silence * MILLI, now);
         tell(B, id, 1, silence, Mark.UNSURE);
 
         run(20_000);
 
-        assertThat(members.find(id)).isPresent();
+        assertThat(knownPeers.find(id)).isPresent();
     }
 }

@@ -9,7 +9,7 @@ import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Alive;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.MemberSummary;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.VerificationResult;
@@ -84,8 +84,8 @@ class ForeignSelfTest {
     }
 
     private void told(StateVersion stateVersion, Heartbeat heartbeat, long version) {
-        MemberSummary memberSummary =
-                new MemberSummary(
+        PeerSummary peerSummary =
+                new PeerSummary(
                         SELF,
                         stateVersion,
                         Set.of(),
@@ -93,7 +93,7 @@ class ForeignSelfTest {
                         version,
                         0,
                         VerificationResult.NONE);
-        receive(new Header(OTHER, new Heartbeat(1, 1), 1), new Report(List.of(memberSummary)));
+        receive(new Header(OTHER, new Heartbeat(1, 1), 1), new Report(List.of(peerSummary)));
     }
 
     private void receive(Header header, Message message) {

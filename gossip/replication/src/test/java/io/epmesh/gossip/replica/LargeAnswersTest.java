@@ -15,9 +15,9 @@ import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.MappingsPull;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Part;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
 import io.epmesh.gossip.wire.VerificationResult;
@@ -86,8 +86,8 @@ class LargeAnswersTest {
     void entries_askedForRepeatedly_areSentOnce() {
         a.own(many());
         a.ready();
-        MemberSummary none =
-                new MemberSummary(
+        PeerSummary none =
+                new PeerSummary(
                         A,
                         StateVersion.NONE,
                         Set.of(),
@@ -109,8 +109,8 @@ class LargeAnswersTest {
         a.own(HashTreePMap.singleton(new Key(1, Bytes.utf8("first")), Bytes.EMPTY));
         a.own(many());
         a.ready();
-        MemberSummary first =
-                new MemberSummary(
+        PeerSummary first =
+                new PeerSummary(
                         A,
                         new StateVersion(1, 2),
                         Set.of(),

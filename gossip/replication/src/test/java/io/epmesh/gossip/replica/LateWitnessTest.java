@@ -17,8 +17,8 @@ import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.VerificationResult;
@@ -51,7 +51,7 @@ class LateWitnessTest {
                 OWNER,
                 new Heartbeat(1, 10),
                 new OwnerState(
-                        memberSummary(stateVersion, 10, 0), entries(), VerificationResult.NONE));
+                        peerSummary(stateVersion, 10, 0), entries(), VerificationResult.NONE));
         while (view().phase() == Phase.LIVING) {
             clock += Membership.PERIOD_NANOS;
             replica.tick(clock, clock);
@@ -71,9 +71,9 @@ class LateWitnessTest {
         return Map.of(NODE, Bytes.utf8("value"));
     }
 
-    private static MemberSummary memberSummary(
+    private static PeerSummary peerSummary(
             StateVersion stateVersion, long heartbeat, long ageMillis) {
-        return new MemberSummary(
+        return new PeerSummary(
                 OWNER,
                 stateVersion,
                 Set.of(),
@@ -83,8 +83,8 @@ class LateWitnessTest {
                 VerificationResult.NONE);
     }
 
-    private static MemberSummary gone(StateVersion stateVersion, long heartbeat) {
-        return new MemberSummary(
+    private static PeerSummary gone(StateVersion stateVersion, long heartbeat) {
+        return new PeerSummary(
                 OWNER,
                 stateVersion,
                 EnumSet.of(Mark.SUSPECTED),

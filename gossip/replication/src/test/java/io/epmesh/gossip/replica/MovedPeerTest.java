@@ -9,8 +9,8 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
@@ -34,8 +34,8 @@ class MovedPeerTest {
     @Test
     void peer_listeningAgain_comparesDigestsAtOnce() throws Exception {
         Heartbeat heartbeat = new Heartbeat(1, 1);
-        MemberSummary memberSummary =
-                new MemberSummary(
+        PeerSummary peerSummary =
+                new PeerSummary(
                         OTHER,
                         new StateVersion(1, 1),
                         Set.of(),
@@ -46,7 +46,7 @@ class MovedPeerTest {
         byte[] state =
                 MessageCodec.encode(
                         new Header(OTHER, heartbeat, 1),
-                        new OwnerState(memberSummary, Map.of(), VerificationResult.NONE));
+                        new OwnerState(peerSummary, Map.of(), VerificationResult.NONE));
         replica.received(state, 0);
         replica.tick(1, 1);
         replica.own(HashTreePMap.singleton(KEY, Bytes.utf8("elsewhere")));

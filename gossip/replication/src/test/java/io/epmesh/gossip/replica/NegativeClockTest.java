@@ -7,8 +7,8 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
@@ -31,8 +31,8 @@ class NegativeClockTest {
         Replica replica =
                 new Replica(new PeerId(1, 1), 1, Mappings.EMPTY, new SplittableRandom(1), origin);
         Heartbeat heartbeat = new Heartbeat(1, 1);
-        MemberSummary memberSummary =
-                new MemberSummary(
+        PeerSummary peerSummary =
+                new PeerSummary(
                         OTHER,
                         new StateVersion(1, 1),
                         Set.of(),
@@ -43,7 +43,7 @@ class NegativeClockTest {
         replica.received(
                 MessageCodec.encode(
                         new Header(OTHER, heartbeat, 1),
-                        new OwnerState(memberSummary, Map.of(), VerificationResult.NONE)),
+                        new OwnerState(peerSummary, Map.of(), VerificationResult.NONE)),
                 origin);
         int summaries = 0;
         for (int tick = 0; tick < 60; tick++) {

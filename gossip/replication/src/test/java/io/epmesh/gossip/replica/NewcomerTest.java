@@ -10,9 +10,9 @@ import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Bundle;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.MessageCodec;
@@ -28,21 +28,21 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Many members speak to a new peer at once. If it asked each of them for everything, it would get
+/// Many peers speak to a new peer at once. If it asked each of them for everything, it would get
 /// the state of the whole mesh dozens of times.
 class NewcomerTest {
     private static final long MILLI = 1_000_000;
     private static final int MEMBERS = 20;
-    private static final List<MemberSummary> SUMMARIES =
-            IntStream.rangeClosed(1, MEMBERS).mapToObj(NewcomerTest::memberSummary).toList();
+    private static final List<PeerSummary> SUMMARIES =
+            IntStream.rangeClosed(1, MEMBERS).mapToObj(NewcomerTest::peerSummary).toList();
 
     private final Replica newcomer =
             new Replica(new PeerId(1, 1), 9, Mappings.EMPTY, new SplittableRandom(1), 0);
     private long now;
 
-    private static MemberSummary memberSummary(int member) {
-        return new MemberSummary(
-                new PeerId(2, member),
+    private static PeerSummary peerSummary(int knownPeer) {
+        return new PeerSummary(
+                new PeerId(2, knownPeer),
                 new StateVersion(1, 3),
                 Set.of(),
                 new Heartbeat(1, 5),
@@ -51,8 +51,8 @@ class NewcomerTest {
                 VerificationResult.NONE);
     }
 
-    private void hear(int member, Message message) {
-        Header header = new Header(new PeerId(2, member), new Heartbeat(1, 5), 3);
+    private void hear(int knownPeer, Message message) {
+        Header header = new Header(new PeerId(2, knownPeer), new Heartbeat(1, 5), 3);
         newcomer.received(MessageCodec.encode(header, message), now);
     }
 
@@ -78,8 +78,8 @@ class NewcomerTest {
 
     @Test
     void newcomer_asksOneMemberForEverything_andLaterComparesAgain() throws Exception {
-        for (int member = 1; member <= MEMBERS; member++) {
-            hear(member, new Summary(false, new Digest(1, 1), Optional.empty()));
+        for (int knownPeer = 1; knownPeer <= MEMBERS; knownPeer++) {
+            hear(knownPeer, new Summary(false, new Digest(1, 1), Optional.empty()));
         }
         assertThat(pulls()).filteredOn(OwnersPull::all).hasSize(1);
         now += 250 * MILLI;
@@ -89,7 +89,7 @@ class NewcomerTest {
 
     @Test
     void newcomer_afterFirstEntries_hasCaughtUpOnlyWhenDigestsMatch() {
-        hear(1, new OwnerState(memberSummary(1), Map.of(), VerificationResult.NONE));
+        hear(1, new OwnerState(peerSummary(1), Map.of(), VerificationResult.NONE));
         hear(1, new Summary(false, new Digest(1, 1), Optional.empty()));
         assertThat(newcomer.hasCaughtUp()).isFalse();
         hear(1, new Summary(false, newcomer.digest(), Optional.empty()));
@@ -100,7 +100,7 @@ class NewcomerTest {
     void newcomer_inAMeshThatNeverRests_hasCaughtUpAfterSomeSeconds() {
         hear(1, new Summary(false, new Digest(1, 1), Optional.empty()));
         now += CatchUp.LIMIT_NANOS;
-        hear(1, new OwnerState(memberSummary(1), Map.of(), VerificationResult.NONE));
+        hear(1, new OwnerState(peerSummary(1), Map.of(), VerificationResult.NONE));
         hear(1, new Summary(false, new Digest(2, 1), Optional.empty()));
         assertThat(newcomer.hasCaughtUp()).as("the time counts from the first entries").isFalse();
         now += CatchUp.LIMIT_NANOS;
@@ -110,8 +110,8 @@ class NewcomerTest {
 
     @Test
     void newcomer_thatIsAskedByMany_asksBackForEachOwnerOnce() throws Exception {
-        for (int member = 1; member <= MEMBERS; member++) {
-            hear(member, new OwnersPull(true, true, SUMMARIES));
+        for (int knownPeer = 1; knownPeer <= MEMBERS; knownPeer++) {
+            hear(knownPeer, new OwnersPull(true, true, SUMMARIES));
         }
         assertThat(pulls().stream().mapToInt(pull -> pull.summaries().size()).sum())
                 .isEqualTo(MEMBERS);
@@ -134,8 +134,8 @@ class NewcomerTest {
     /// summary of every peer.
     @Test
     void memberOfALargeMesh_asksForEverythingOnlyIfADifferenceLasts() throws Exception {
-        List<MemberSummary> mesh =
-                IntStream.rangeClosed(1, 1_500).mapToObj(NewcomerTest::memberSummary).toList();
+        List<PeerSummary> mesh =
+                IntStream.rangeClosed(1, 1_500).mapToObj(NewcomerTest::peerSummary).toList();
         hear(1, new OwnersPull(true, true, mesh));
         sent();
         for (Digest another : List.of(new Digest(1, 1), new Digest(2, 1))) {
@@ -149,16 +149,16 @@ class NewcomerTest {
         assertThat(pulls()).filteredOn(OwnersPull::all).hasSize(1);
     }
 
-    /// Nobody reports on a healthy member, so a long silence is no reason to dial it.
+    /// Nobody reports on a healthy peer, so a long silence is no reason to dial it.
     @Test
     void newcomer_thatWaitsForOneOwner_doesNotDialIt() {
-        List<MemberSummary> mesh =
-                IntStream.rangeClosed(1, 200).mapToObj(NewcomerTest::memberSummary).toList();
-        mesh.forEach(memberSummary ->
-                hear(1, new OwnerState(memberSummary, Map.of(), VerificationResult.NONE)));
+        List<PeerSummary> mesh =
+                IntStream.rangeClosed(1, 200).mapToObj(NewcomerTest::peerSummary).toList();
+        mesh.forEach(peerSummary ->
+                hear(1, new OwnerState(peerSummary, Map.of(), VerificationResult.NONE)));
         PeerId far = new PeerId(3, 1);
-        MemberSummary unheard =
-                new MemberSummary(
+        PeerSummary unheard =
+                new PeerSummary(
                         far,
                         new StateVersion(1, 3),
                         Set.of(),

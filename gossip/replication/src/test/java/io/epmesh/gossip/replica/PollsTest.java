@@ -54,9 +54,9 @@ class PollsTest {
         }
     }
 
-    private PollAnswer answer(PeerId member, long nonce) {
+    private PollAnswer answer(PeerId knownPeer, long nonce) {
         var summary = new Summary(false, replica.digest(), Optional.of(nonce), Optional.empty());
-        return new PollAnswer(ORIGIN, member, summary);
+        return new PollAnswer(ORIGIN, knownPeer, summary);
     }
 
     /// Returns the answers that the message makes the replica send.

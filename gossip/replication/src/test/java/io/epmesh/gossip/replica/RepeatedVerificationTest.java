@@ -12,8 +12,8 @@ import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.VerificationResult;
 import java.util.Map;
@@ -44,10 +44,10 @@ class RepeatedVerificationTest {
     }
 
     private Digest learnAndVerify(EntryCheckResult checkResult, long now) {
-        MemberSummary memberSummary =
-                new MemberSummary(ORPHAN, new StateVersion(5, 2), HEARTBEAT).with(Mark.SUSPECTED);
+        PeerSummary peerSummary =
+                new PeerSummary(ORPHAN, new StateVersion(5, 2), HEARTBEAT).with(Mark.SUSPECTED);
         OwnerState state =
-                new OwnerState(memberSummary, Map.of(NODE, Bytes.EMPTY), VerificationResult.NONE);
+                new OwnerState(peerSummary, Map.of(NODE, Bytes.EMPTY), VerificationResult.NONE);
         replica.received(
                 MessageCodec.encode(new Header(new PeerId(2, 2), HEARTBEAT, 1), state), now);
         Digest unverified = replica.digest();

@@ -17,9 +17,9 @@ import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Alive;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
@@ -59,7 +59,7 @@ class StaleRevivalTest {
                 10,
                 2,
                 new OwnerState(
-                        memberSummary(2, 10, 2), entries(GONE, KEPT), VerificationResult.NONE));
+                        peerSummary(2, 10, 2), entries(GONE, KEPT), VerificationResult.NONE));
         receive(REPORT, 1, 1, new Alive());
         while (view().phase() == Phase.LIVING) {
             clock += Membership.PERIOD_NANOS;
@@ -74,27 +74,27 @@ class StaleRevivalTest {
 
     @Test
     void heartbeat_reportedByAPeerWithNewerEntries_revivesOnlyWhenTheyAreHere() {
-        receive(REPORT, 2, 1, new Report(List.of(memberSummary(3, 20, 3))));
+        receive(REPORT, 2, 1, new Report(List.of(peerSummary(3, 20, 3))));
         assertThat(phases).doesNotContain(Phase.LIVING);
         assertThat(pullsFrom(REPORT)).as("pulls from the reporter").hasSize(1);
         receive(
                 REPORT,
                 3,
                 1,
-                new OwnerState(memberSummary(3, 20, 3), entries(KEPT), VerificationResult.NONE));
+                new OwnerState(peerSummary(3, 20, 3), entries(KEPT), VerificationResult.NONE));
         assertThat(view().phase()).isEqualTo(Phase.LIVING);
         assertThat(view().entries()).containsOnlyKeys(KEPT);
     }
 
     @Test
     void heartbeat_reportedByAPeerThatIsBehind_doesNotRevive() {
-        receive(REPORT, 2, 1, new Report(List.of(memberSummary(2, 20, 3))));
+        receive(REPORT, 2, 1, new Report(List.of(peerSummary(2, 20, 3))));
         assertThat(phases).doesNotContain(Phase.LIVING);
     }
 
     @Test
     void heartbeat_reportedWithTheEntriesHeld_revives() {
-        receive(REPORT, 2, 1, new Report(List.of(memberSummary(2, 20, 2))));
+        receive(REPORT, 2, 1, new Report(List.of(peerSummary(2, 20, 2))));
         assertThat(view().phase()).isEqualTo(Phase.LIVING);
     }
 
@@ -137,8 +137,8 @@ class StaleRevivalTest {
         return entries;
     }
 
-    private static MemberSummary memberSummary(long held, long heartbeat, long announced) {
-        return new MemberSummary(
+    private static PeerSummary peerSummary(long held, long heartbeat, long announced) {
+        return new PeerSummary(
                 OWNER,
                 new StateVersion(1, held),
                 Set.of(),

@@ -20,7 +20,7 @@ import io.epmesh.gossip.status.Reach;
 import io.epmesh.gossip.status.Vitals;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.MemberSummary;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
@@ -156,8 +156,8 @@ class StatusQueryProtocolTest {
         for (int i = 10; i < 60; i++) {
             PeerId id = new PeerId(i, i);
             Heartbeat heartbeat = new Heartbeat(1, 1);
-            MemberSummary memberSummary =
-                    new MemberSummary(
+            PeerSummary peerSummary =
+                    new PeerSummary(
                             id,
                             new StateVersion(1, 1),
                             Set.of(),
@@ -165,8 +165,7 @@ class StatusQueryProtocolTest {
                             1,
                             0,
                             VerificationResult.NONE);
-            Message state =
-                    new Message.OwnerState(memberSummary, Map.of(), VerificationResult.NONE);
+            Message state = new Message.OwnerState(peerSummary, Map.of(), VerificationResult.NONE);
             a.received(MessageCodec.encode(new Header(id, heartbeat, 1), state), now);
         }
         a.ready();

@@ -13,7 +13,7 @@ class InboxTest {
     private static final int FIT = (int) (Inbox.BYTES / MEBIBYTE.length);
 
     private final Inbox inbox = new Inbox(() -> 0);
-    private final Progress progress = new Progress();
+    private final ThreadProgress progress = new ThreadProgress();
     private final Replica replica =
             new Replica(new PeerId(1, 1), 1, Mappings.EMPTY, new SplittableRandom(1), 0);
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class WatchdogTest {
     private final Watchdog watchdog = new Watchdog();
-    private final Progress progress = new Progress();
+    private final ThreadProgress progress = new ThreadProgress();
     private final List<LogRecord> logged = new ArrayList<>();
     private final Logger logger = Logger.getLogger(Watchdog.class.getName());
     private final Handler handler =

@@ -18,11 +18,11 @@ import io.epmesh.gossip.wire.Message.LiveWrite;
 import io.epmesh.gossip.wire.Message.MappingWrites;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.MappingsState;
-import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Part;
+import io.epmesh.gossip.wire.Message.PeerSummary;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Poll;
 import io.epmesh.gossip.wire.Message.PollAnswer;
@@ -79,8 +79,8 @@ public final class GoldenMessages {
 
     /// The message of each file except `unknown`.
     static SequencedMap<String, Message> byName() {
-        MemberSummary own =
-                new MemberSummary(
+        PeerSummary own =
+                new PeerSummary(
                         A,
                         new StateVersion(7, 3),
                         Set.of(),
@@ -94,8 +94,8 @@ public final class GoldenMessages {
                         2,
                         C,
                         HashTreePMap.singleton(X, EntryCheckResult.ACCEPTS));
-        MemberSummary orphan =
-                new MemberSummary(
+        PeerSummary orphan =
+                new PeerSummary(
                         B,
                         new StateVersion(5, 12),
                         Set.of(),
@@ -103,8 +103,8 @@ public final class GoldenMessages {
                         13,
                         1_250,
                         verification.withoutCheckResults());
-        MemberSummary quarantined =
-                new MemberSummary(
+        PeerSummary quarantined =
+                new PeerSummary(
                         C,
                         new StateVersion(4, 6),
                         EnumSet.of(Message.Mark.QUARANTINED),

@@ -225,11 +225,11 @@ class MessageCodecTest {
     /// A mesh of the largest size must be able to compare all its owners.
     @Test
     void decode_pullOfAllOwnersAtTheLimit_isWhole() {
-        List<Message.MemberSummary> lines = new ArrayList<>();
+        List<Message.PeerSummary> lines = new ArrayList<>();
         for (int i = 0; i <= Limits.OWNERS; i++) {
             PeerId peer = new PeerId(1, i);
             lines.add(
-                    new Message.MemberSummary(
+                    new Message.PeerSummary(
                             peer,
                             new StateVersion(1, 1),
                             Set.of(),
@@ -291,8 +291,8 @@ class MessageCodecTest {
 
     @Test
     void decode_ownerThatLeft_hasADescription() {
-        Message.MemberSummary left =
-                new Message.MemberSummary(
+        Message.PeerSummary left =
+                new Message.PeerSummary(
                         new PeerId(1, 1),
                         new StateVersion(1, 1).left(),
                         Set.of(),

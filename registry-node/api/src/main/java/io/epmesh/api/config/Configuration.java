@@ -152,7 +152,7 @@ public record Configuration(
     /// is called a cable.
     ///
     /// @param meshHost a virtual host name, as in `x@mesh`, for nodes that may run on any host
-    /// @param port the port for tunnels between relays, on the gossip address: 1..65535, or 0 for
+    /// @param port the port for trunks between relays, on the gossip address: 1..65535, or 0 for
     ///   any free port
     /// @param cablePorts the ports at which other hosts reach this host's nodes
     public record Relay(

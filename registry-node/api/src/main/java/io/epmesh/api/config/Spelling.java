@@ -58,8 +58,8 @@ public final class Spelling {
                 : UNRELATED;
     }
 
-    /// Levenshtein's distance, except that swapping two neighbours is one step. It keeps the last
-    /// three rows of the table.
+    /// Levenshtein's distance, except that swapping two adjacent letters is one step. It keeps the
+    /// last three rows of the table.
     private static int distance(String from, String to) {
         int[][] rows = new int[3][to.length() + 1];
         for (int i = 0; i <= from.length(); i++) {

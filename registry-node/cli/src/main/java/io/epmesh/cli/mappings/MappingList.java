@@ -167,7 +167,8 @@ final class MappingList {
             if (table.looksLikeRow(lines.get(i))) {
                 throw new IllegalArgumentException(
                         ("a cell starts with \" and includes line %d, which looks like a row"
-                                        + " (expected: no stray quotation marks, or \"\" for one in a quoted cell)")
+                                        + " (expected: no stray quotation marks,"
+                                        + " or \"\" for one in a quoted cell)")
                                 .formatted(i + 1));
             }
         }

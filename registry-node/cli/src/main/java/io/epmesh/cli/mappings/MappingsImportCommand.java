@@ -96,8 +96,9 @@ public final class MappingsImportCommand implements Command {
                     if (prune.isPresent() && !plan.hasMappings()) {
                         peer.terminal()
                                 .error(
-                                        ("%s has no mapping, so nothing was removed. To remove single"
-                                                        + " mappings, use 'epmesh remove-node'")
+                                        ("%s has no mapping, so nothing was removed."
+                                                        + " To remove single mappings,"
+                                                        + " use 'epmesh remove-node'")
                                                 .formatted(file));
                         return ExitCode.USAGE;
                     }

@@ -3,7 +3,7 @@ package io.epmesh.cli.nodes;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.cli.terminal.Table;
-import io.epmesh.doctor.Owners;
+import io.epmesh.doctor.NodeOwners;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
@@ -17,7 +17,7 @@ public final class NodeRows {
     private NodeRows() {}
 
     static Table of(List<NodeEntry> nodes, List<PeerEntry> peers) {
-        Owners owners = new Owners(peers);
+        NodeOwners owners = new NodeOwners(peers);
         Table table = new Table("NODE", "ADDRESS", "TYPE", "SOURCE", "STATE", "SINCE", "REMARKS");
         for (NodeEntry node : NaturalOrder.byNode(nodes, NodeEntry::node)) {
             table.row(
@@ -46,7 +46,7 @@ public final class NodeRows {
         };
     }
 
-    private static String remarks(NodeEntry node, Owners owners) {
+    private static String remarks(NodeEntry node, NodeOwners owners) {
         List<String> remarks = new ArrayList<>();
         if (owners.hasOtherAddress(node)) {
             owners.host(node)

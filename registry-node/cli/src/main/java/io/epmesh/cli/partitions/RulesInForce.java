@@ -24,7 +24,8 @@ public final class RulesInForce {
                 rules.isEmpty()
                         ? "none"
                         : rules.size()
-                                + " in force; 'epmesh cables' lists them, 'epmesh fix --all' ends them");
+                                + " in force; 'epmesh cables' lists them,"
+                                + " 'epmesh fix --all' ends them");
         for (RuleEntry rule : rules.subList(0, Math.min(rules.size(), MAX_RULES))) {
             String end = rule.remaining().map(it -> Words.time(it) + " left").orElse("until fixed");
             lines.add(RuleWords.of(rule) + ", " + end);

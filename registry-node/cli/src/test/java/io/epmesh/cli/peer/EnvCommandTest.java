@@ -81,6 +81,7 @@ class EnvCommandTest {
 
     /// A node's children inherit its variables, so a release may source the script twice.
     @Test
+    @Tag("integration")
     void clientScript_sourcedTwice_setsWhatTheCommandPrints(@TempDir Path home) throws Exception {
         Files.createFile(
                 Files.createDirectories(home.resolve("epmesh/ebin")).resolve("epmesh.app"));

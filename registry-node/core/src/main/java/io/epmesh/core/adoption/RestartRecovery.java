@@ -7,7 +7,7 @@ import io.epmesh.base.system.KernelBoot;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.local.NodeInspection;
-import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeTimes;
 import io.epmesh.epmd.protocol.NodeName;
@@ -115,7 +115,7 @@ public final class RestartRecovery implements AutoCloseable {
         List<NodeRecord> kept =
                 registry.recover(
                         allowed.stream()
-                                .map(it -> new Event.Recovered(it, listeners.apply(it)))
+                                .map(it -> new NodeEvent.Recovered(it, listeners.apply(it)))
                                 .toList(),
                         deadlines.of(NodeTimes.START));
         Set<NodeName> dropped = new LinkedHashSet<>(candidates.keySet());

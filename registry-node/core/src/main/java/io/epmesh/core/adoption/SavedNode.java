@@ -1,7 +1,7 @@
 package io.epmesh.core.adoption;
 
 import io.epmesh.core.local.SelfDescription;
-import io.epmesh.epmd.nodes.Identity;
+import io.epmesh.epmd.nodes.NodeIdentity;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
 import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
@@ -35,7 +35,7 @@ public record SavedNode(
         boolean declined) {
     public static SavedNode of(NodeRecord node) {
         Registration registration = node.registration();
-        Identity identity = node.identity();
+        NodeIdentity identity = node.identity();
         String shortName = node.name().withoutHost().value();
         return new SavedNode(
                 node.name(),
@@ -68,8 +68,8 @@ public record SavedNode(
                 RegistrationState.UNDECIDED,
                 declined ? Naming.DECLINED : naming,
                 description
-                        .map(it -> Identity.verified(it.host(), it.creation()))
-                        .orElse(Identity.assumed(creation)),
+                        .map(it -> NodeIdentity.verified(it.host(), it.creation()))
+                        .orElse(NodeIdentity.assumed(creation)),
                 socket,
                 Optional.empty());
     }

@@ -6,8 +6,8 @@ import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.local.NodeDialler;
 import io.epmesh.core.local.NodeInspection;
 import io.epmesh.epmd.handshake.DistributionHandshake;
-import io.epmesh.epmd.nodes.Effect;
-import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeEffect;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.epmd.registry.NodeHost;
@@ -60,18 +60,18 @@ public final class NodeEffects implements NodeHost {
     }
 
     @Override
-    public void inspect(NodeRecord node, Consumer<Event> result) {
+    public void inspect(NodeRecord node, Consumer<NodeEvent> result) {
         inspection.inspect(node, result);
         ports.appeared(node.registration());
     }
 
     @Override
-    public void readSockets(Effect.ReadSockets request, Consumer<Event> result) {
+    public void readSockets(NodeEffect.ReadSockets request, Consumer<NodeEvent> result) {
         inspection.readSockets(request, result);
     }
 
     @Override
-    public void dial(Effect.Dial dial, Consumer<Event> result) {
+    public void dial(NodeEffect.Dial dial, Consumer<NodeEvent> result) {
         dialler.dial(dial, result);
     }
 

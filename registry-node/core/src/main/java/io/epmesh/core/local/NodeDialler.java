@@ -2,8 +2,8 @@ package io.epmesh.core.local;
 
 import io.epmesh.epmd.handshake.DistributionHandshake;
 import io.epmesh.epmd.handshake.HandshakeResult;
-import io.epmesh.epmd.nodes.Effect;
-import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeEffect;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeTimes;
 import io.epmesh.epmd.nodes.ProbeReply;
@@ -12,10 +12,10 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/// Connects to a node to learn its full name or to check its port, as an [Effect.Dial] requests,
-/// and reports the result as an event. Thread-safe.
+/// Connects to a node to learn its full name or to check its port, as an [NodeEffect.Dial]
+/// requests, and reports the result as an event. Thread-safe.
 public record NodeDialler(DistributionHandshake handshake, Consumer<Throwable> onBug) {
-    public void dial(Effect.Dial dial, Consumer<Event> result) {
+    public void dial(NodeEffect.Dial dial, Consumer<NodeEvent> result) {
         NodeRecord node = dial.node();
         InetSocketAddress address = new InetSocketAddress(dial.address(), node.port());
         int version = node.registration().info().highestVersion();
@@ -27,7 +27,7 @@ public record NodeDialler(DistributionHandshake handshake, Consumer<Throwable> o
         outcome.thenApply(it -> reply(it, deadline))
                 .whenComplete((reply, bug) -> {
                     if (bug == null) {
-                        result.accept(new Event.Replied(node.name(), dial.probe(), reply));
+                        result.accept(new NodeEvent.Replied(node.name(), dial.probe(), reply));
                     } else {
                         onBug.accept(bug);
                     }

@@ -4,9 +4,9 @@ import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.ListeningSockets.Listener;
 import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.threads.PacedTask;
-import io.epmesh.epmd.nodes.Effect;
-import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.FirstProbe;
+import io.epmesh.epmd.nodes.NodeEffect;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.protocol.Registration;
 import java.util.List;
@@ -33,9 +33,9 @@ public final class NodeInspection {
     /// few, but a message broker on the same host may have hundreds of thousands.
     private static final int DESCRIPTORS = 256;
 
-    private record Inspection(NodeRecord node, Consumer<Event> result) {}
+    private record Inspection(NodeRecord node, Consumer<NodeEvent> result) {}
 
-    private record PendingRead(Effect.ReadSockets request, Consumer<Event> result) {}
+    private record PendingRead(NodeEffect.ReadSockets request, Consumer<NodeEvent> result) {}
 
     private final ScheduledExecutorService thread;
     private final LocalNodes nodes;
@@ -74,7 +74,7 @@ public final class NodeInspection {
 
     /// Reads the listening sockets at a node's port. This is not rate-limited, because a new
     /// registration of the same name may be waiting for the result.
-    public void readSockets(Effect.ReadSockets request, Consumer<Event> result) {
+    public void readSockets(NodeEffect.ReadSockets request, Consumer<NodeEvent> result) {
         if (socketReads.getAndUpdate(all -> all.plus(new PendingRead(request, result))).isEmpty()) {
             thread.execute(this::readAllSockets);
         }
@@ -87,14 +87,14 @@ public final class NodeInspection {
             NodeRecord node = each.request().node();
             each.result()
                     .accept(
-                            new Event.SocketsRead(
+                            new NodeEvent.SocketsRead(
                                     node.name(), each.request().probe(), listeners.apply(node)));
         }
     }
 
-    /// Reads a node's listening sockets and command line for an [Effect.Inspect]. Requests are
+    /// Reads a node's listening sockets and command line for an [NodeEffect.Inspect]. Requests are
     /// batched and paced, so they take a bounded share of the thread's time.
-    public void inspect(NodeRecord node, Consumer<Event> result) {
+    public void inspect(NodeRecord node, Consumer<NodeEvent> result) {
         inspections.updateAndGet(all -> all.plus(new Inspection(node, result)));
         batches.request();
     }
@@ -126,7 +126,7 @@ public final class NodeInspection {
                     atPort.size() == 1 ? commandLines.get(atPort.getFirst().inode()) : null;
             FirstProbe when =
                     arguments == null ? ifHidden : FirstProbe.of(arguments, nodes.hosts());
-            each.result().accept(new Event.Inspected(node.name(), node.id(), atPort, when));
+            each.result().accept(new NodeEvent.Inspected(node.name(), node.id(), atPort, when));
         }
         batches.workedSince(start);
     }

@@ -29,7 +29,8 @@ final class MeshFiles {
 
     /// The files that are deleted when the mesh name changes. The peer rebuilds them from the
     /// mesh's state.
-    private static final List<String> CACHES = List.of(MembersFile.NAME, "hosts", "hosts.forward");
+    private static final List<String> CACHES =
+            List.of(SavedPeersFile.NAME, "hosts", "hosts.forward");
 
     private MeshFiles() {}
 

@@ -85,7 +85,7 @@ public final class ReplicatedMesh implements Mesh {
         NameHistory history();
 
         /// The peers that are only remembered from before a restart.
-        List<RememberedMember> absentMembers();
+        List<SavedPeer> absentMembers();
 
         /// See [Mesh#onChange].
         Runnable onChange(Runnable changed);
@@ -286,7 +286,7 @@ public final class ReplicatedMesh implements Mesh {
         Stream<PeerEntry> absent =
                 Stream.of(published)
                         .flatMap(it -> it.absentMembers().stream())
-                        .map(RememberedMember::entry);
+                        .map(SavedPeer::entry);
         return Stream.concat(
                         StreamSupport.stream(
                                 Spliterators.spliteratorUnknownSize(peersOfTable(), 0), false),
@@ -432,7 +432,7 @@ public final class ReplicatedMesh implements Mesh {
         };
     }
 
-    private Optional<RememberedMember> remembered(PeerId peer) {
+    private Optional<SavedPeer> remembered(PeerId peer) {
         return published.absentMembers().stream().filter(it -> it.id().equals(peer)).findFirst();
     }
 

@@ -53,10 +53,10 @@ public final class Replication
     private final List<Runnable> nameListeners = new CopyOnWriteArrayList<>();
     private final List<BiConsumer<Snapshot, Changes>> snapshotListeners =
             new CopyOnWriteArrayList<>();
-    private final MembersFile membersFile;
+    private final SavedPeersFile savedPeersFile;
     private final DataModes modes;
     private volatile NameHistory history;
-    private volatile RememberedMembers members = RememberedMembers.NONE;
+    private volatile SavedPeers members = SavedPeers.NONE;
 
     /// Null until something is published.
     private volatile @Nullable Gossip gossip;
@@ -77,10 +77,11 @@ public final class Replication
         this.onBug = onBug;
         this.renewal = new IdentityRenewal(this, directory, mesh, threads);
         this.history = begin(identity(), random);
-        this.membersFile = new MembersFile(directory, () -> members.all(), nodes::hosts, onBug);
+        this.savedPeersFile =
+                new SavedPeersFile(directory, () -> members.all(), nodes::hosts, onBug);
         this.modes = new DataModes(directory, onBug);
         if (identity().persistent()) {
-            members = RememberedMembers.of(membersFile.read(), Instant.now());
+            members = SavedPeers.of(savedPeersFile.read(), Instant.now());
         }
     }
 
@@ -131,13 +132,13 @@ public final class Replication
 
     @Override
     public List<PeerDescription> absentPeers() {
-        return absentMembers().stream().map(RememberedMember::description).toList();
+        return absentMembers().stream().map(SavedPeer::description).toList();
     }
 
     /// The peers that knew this host before it restarted; none if it had left the mesh, or has a
     /// new name. Call this before [#publish].
     public Set<PeerId> previouslyKnownPeers() {
-        return membersFile.saysLeft() || membersFile.saysRenamed()
+        return savedPeersFile.saysLeft() || savedPeersFile.saysRenamed()
                 ? Set.of()
                 : members.absent().keySet();
     }
@@ -146,12 +147,12 @@ public final class Replication
     /// other peers have dropped its host name.
     public void left() {
         if (identity().persistent()) {
-            membersFile.left();
+            savedPeersFile.left();
         }
     }
 
     @Override
-    public List<RememberedMember> absentMembers() {
+    public List<SavedPeer> absentMembers() {
         return members.absentAt(Instant.now());
     }
 
@@ -192,7 +193,7 @@ public final class Replication
 
     /// {@return the current write failures of the mappings journal and of the file `members`}
     public List<UnwrittenFile> unwritten() {
-        return Stream.concat(unwrittenJournal().stream(), membersFile.unwritten().stream())
+        return Stream.concat(unwrittenJournal().stream(), savedPeersFile.unwritten().stream())
                 .toList();
     }
 
@@ -217,7 +218,7 @@ public final class Replication
         NameHistory before = history;
         if (!snapshot.self().equals(before.table().snapshot().self())) { // a new identity
             before = begin(identity(), random);
-            members = RememberedMembers.of(members.all(), Instant.now());
+            members = SavedPeers.of(members.all(), Instant.now());
         }
         history = before.next(before.table().next(snapshot, changes, absentHosts(snapshot)));
         remember(changes);
@@ -242,11 +243,11 @@ public final class Replication
 
     @SuppressWarnings("ReferenceEquality") // equals would walk all members at each change of a name
     private void remember(Changes changes) {
-        RememberedMembers next = members.next(history.table(), changes, Instant.now());
+        SavedPeers next = members.next(history.table(), changes, Instant.now());
         if (next != members) {
             members = next;
             if (identity().persistent()) {
-                membersFile.changed();
+                savedPeersFile.changed();
             }
         }
     }
@@ -279,7 +280,7 @@ public final class Replication
         if (last != null) {
             last.close();
         }
-        membersFile.close();
+        savedPeersFile.close();
         modes.close();
         renewal.data().close();
     }

@@ -16,8 +16,8 @@ import java.util.List;
 /// to the hosts in `join`. One thread at a time may use an instance.
 ///
 /// The seed host that all others join has no such path, and its own name may resolve only to
-/// loopback. That host listens on its other addresses too, and adopts the address to which the
-/// first peer connects.
+/// loopback. That host listens on its other addresses too, and takes the address to which the first
+/// peer connects.
 final class DefaultGossipAddress {
     /// How many previously seen peer hosts are used to find the path. Each host costs a routing
     /// table lookup every few seconds.

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.Samples;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.epmd.nodes.Identity;
+import io.epmesh.epmd.nodes.NodeIdentity;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
 import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
@@ -111,7 +111,7 @@ class LocalNodesTest {
                         false,
                         RegistrationState.HELD,
                         Naming.NAMED,
-                        Identity.of(a),
+                        NodeIdentity.of(a),
                         OptionalLong.of(1),
                         boundTo));
         return host.entry("a", PeerId.parse(Samples.ID_1)).orElseThrow().localAddress();
@@ -125,12 +125,16 @@ class LocalNodesTest {
         nodes.put(Nodes.held(a));
         CompletableFuture<Void> asked = nodes.whenAsked("a");
 
-        nodes.put(Nodes.with(a, RegistrationState.HELD, Naming.BEING_ASKED, Identity.of(a)));
+        nodes.put(Nodes.with(a, RegistrationState.HELD, Naming.BEING_ASKED, NodeIdentity.of(a)));
         assertThat(changes).hasValue(1);
         assertThat(asked).isNotDone();
 
         nodes.put(
-                Nodes.with(a, RegistrationState.HELD, Naming.DECLINED, Identity.verified("h1", 7)));
+                Nodes.with(
+                        a,
+                        RegistrationState.HELD,
+                        Naming.DECLINED,
+                        NodeIdentity.verified("h1", 7)));
         assertThat(changes).hasValue(2);
         assertThat(asked).isDone();
         assertThat(published("a").orElseThrow().has(Flag.DECLINED)).isTrue();
@@ -141,10 +145,10 @@ class LocalNodesTest {
         Registration a = node(1, "a", 9001);
         int flags = 2 + 1 + 1 + 2 + 2 + 8 + 8;
 
-        nodes.put(Nodes.with(a, RegistrationState.ADOPTED, Naming.UNASKED, Identity.of(a)));
+        nodes.put(Nodes.with(a, RegistrationState.ADOPTED, Naming.UNASKED, NodeIdentity.of(a)));
         assertThat(published("a").orElseThrow().encode().toArray()[flags]).isEqualTo((byte) 2);
 
-        nodes.put(Nodes.with(a, RegistrationState.UNDECIDED, Naming.UNASKED, Identity.of(a)));
+        nodes.put(Nodes.with(a, RegistrationState.UNDECIDED, Naming.UNASKED, NodeIdentity.of(a)));
         assertThat(published("a")).isEmpty();
     }
 

@@ -8,8 +8,8 @@ import io.epmesh.epmd.handshake.DistributionHandshake;
 import io.epmesh.epmd.handshake.FakeNode;
 import io.epmesh.epmd.handshake.Handshakes;
 import io.epmesh.epmd.handshake.ManualTimers;
-import io.epmesh.epmd.nodes.Effect;
-import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeEffect;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeTimes;
 import io.epmesh.epmd.nodes.ProbeReply;
@@ -40,8 +40,8 @@ class NodeDiallerTest {
         NodeRecord a = Nodes.held(Nodes.node(1, "a", node.getLocalPort()));
         new NodeDialler(handshake, reply::completeExceptionally)
                 .dial(
-                        new Effect.Dial(a, 1, Nodes.LOOPBACK, asksName),
-                        it -> reply.complete(((Event.Replied) it).reply()));
+                        new NodeEffect.Dial(a, 1, Nodes.LOOPBACK, asksName),
+                        it -> reply.complete(((NodeEvent.Replied) it).reply()));
     }
 
     @Test

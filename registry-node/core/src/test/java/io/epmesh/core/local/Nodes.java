@@ -1,6 +1,6 @@
 package io.epmesh.core.local;
 
-import io.epmesh.epmd.nodes.Identity;
+import io.epmesh.epmd.nodes.NodeIdentity;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
 import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
@@ -24,7 +24,7 @@ public final class Nodes {
 
     /// The record of a node that has just registered.
     public static NodeRecord held(Registration node) {
-        return with(node, RegistrationState.HELD, Naming.UNASKED, Identity.of(node));
+        return with(node, RegistrationState.HELD, Naming.UNASKED, NodeIdentity.of(node));
     }
 
     /// The record of a node that has given its name.
@@ -33,12 +33,12 @@ public final class Nodes {
                 node,
                 RegistrationState.HELD,
                 Naming.NAMED,
-                new Identity(
+                new NodeIdentity(
                         Optional.of(host), creation.orElse(node.creation()), creation.isPresent()));
     }
 
     public static NodeRecord with(
-            Registration node, RegistrationState state, Naming naming, Identity identity) {
+            Registration node, RegistrationState state, Naming naming, NodeIdentity identity) {
         return new NodeRecord(
                 node,
                 !node.source().isLoopbackAddress(),

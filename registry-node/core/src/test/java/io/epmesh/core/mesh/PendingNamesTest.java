@@ -14,7 +14,7 @@ class PendingNamesTest {
     private final MeshState mesh = new MeshState();
     private final List<Runnable> listeners = new ArrayList<>();
     private final List<CompletableFuture<Void>> timed = new ArrayList<>();
-    private final List<RememberedMember> absent = new ArrayList<>();
+    private final List<SavedPeer> absent = new ArrayList<>();
     private final CompletableFuture<Void> localAnswer = new CompletableFuture<>();
     private final PendingNames pending =
             new PendingNames(
@@ -51,7 +51,7 @@ class PendingNamesTest {
         MeshState before = new MeshState();
         before.describe(4, "h4", "h4");
         var description = before.table(4).description(MeshState.id(4)).orElseThrow();
-        absent.add(new RememberedMember(MeshState.id(4), 1, Optional.empty(), description));
+        absent.add(new SavedPeer(MeshState.id(4), 1, Optional.empty(), description));
 
         assertThat(pending.await("app@h4")).isEmpty();
     }

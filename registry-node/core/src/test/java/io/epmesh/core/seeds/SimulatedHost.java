@@ -1,7 +1,7 @@
 package io.epmesh.core.seeds;
 
 import io.epmesh.core.adoption.SavedNode;
-import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.NodeTable;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
@@ -120,8 +120,8 @@ final class SimulatedHost {
                     startPeer()
                             .post(
                                     time.oneIn(2)
-                                            ? new Event.Missed(life.name)
-                                            : new Event.Needed(life.name));
+                                            ? new NodeEvent.Missed(life.name)
+                                            : new NodeEvent.Needed(life.name));
             default -> {
                 if (time.oneIn(6)) {
                     takeOver();
@@ -159,7 +159,7 @@ final class SimulatedHost {
         Link link = new Link(life, time.now, () -> lost(life));
         life.link = link;
         if (peer != null) {
-            peer.post(new Event.Claimed(link.claim()));
+            peer.post(new NodeEvent.Claimed(link.claim()));
         }
         time.after(
                 GIVE_UP_MILLIS,
@@ -190,7 +190,7 @@ final class SimulatedHost {
         SimulatedPeer to = peer;
         life.link = null;
         if (link != null && to != null) {
-            time.soon(() -> to.post(new Event.Left(life.name, link)));
+            time.soon(() -> to.post(new NodeEvent.Left(life.name, link)));
         }
     }
 
@@ -202,7 +202,7 @@ final class SimulatedHost {
         if (peer == null) {
             trace.accept("start the peer");
             SimulatedPeer started = new SimulatedPeer(time, lives, disk, invariants, trace);
-            links().forEach(it -> started.post(new Event.Claimed(it.claim())));
+            links().forEach(it -> started.post(new NodeEvent.Claimed(it.claim())));
             peer = started;
         }
         return peer;

@@ -4,9 +4,9 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets.Listener;
 import io.epmesh.core.adoption.SavedNode;
 import io.epmesh.epmd.nodes.Claim;
-import io.epmesh.epmd.nodes.Effect;
-import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.FirstProbe;
+import io.epmesh.epmd.nodes.NodeEffect;
+import io.epmesh.epmd.nodes.NodeEvent;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.nodes.NodeTable;
@@ -65,7 +65,7 @@ final class SimulatedPeer {
         this.table = new NodeTable(100, 100, NodeTimes.GRACE, floor, _ -> true);
         for (Saved each : disk.values()) {
             NodeRecord node = each.node().undecided(!each.node().source().isLoopbackAddress());
-            step(new Event.Recovered(node, listeners(node)));
+            step(new NodeEvent.Recovered(node, listeners(node)));
         }
     }
 
@@ -79,7 +79,7 @@ final class SimulatedPeer {
         time.after(millis, this::work);
     }
 
-    void post(Event event) {
+    void post(NodeEvent event) {
         post(() -> step(event));
     }
 
@@ -97,17 +97,17 @@ final class SimulatedPeer {
     /// Passes an event to the table. Like the real `Registry`, it first discards the registration
     /// requests of disconnected clients, so that they cannot take over a record that no connection
     /// holds.
-    private void step(Event event) {
+    private void step(NodeEvent event) {
         if (table.node(event.name())
                 .filter(it -> it.state() != RegistrationState.HELD)
                 .isPresent()) {
-            if (event instanceof Event.Claimed(Claim claim) && claim.holder().hasHungUp()) {
+            if (event instanceof NodeEvent.Claimed(Claim claim) && claim.holder().hasHungUp()) {
                 return;
             }
             table.underReview(event.name()).stream()
                     .filter(it -> it.holder().hasHungUp())
                     .forEach(it ->
-                            perform(table.step(new Event.Left(it.name(), it.holder()), now())));
+                            perform(table.step(new NodeEvent.Left(it.name(), it.holder()), now())));
         }
         trace.accept(event);
         perform(table.step(event, now()));
@@ -117,7 +117,7 @@ final class SimulatedPeer {
         return new Now(time.now * NANOS_PER_MILLI, time.wall());
     }
 
-    private void perform(List<Effect> effects) {
+    private void perform(List<NodeEffect> effects) {
         if (!table.keepsInvariants()) {
             throw new AssertionError("a slot breaks its invariants after " + effects);
         }
@@ -131,44 +131,44 @@ final class SimulatedPeer {
         }
     }
 
-    private void perform(Effect effect) {
+    private void perform(NodeEffect effect) {
         switch (effect) {
-            case Effect.Grant(var holder, var node) -> {
+            case NodeEffect.Grant(var holder, var node) -> {
                 invariants.granted((Link) holder, node, time.wall());
                 holder.granted(node.registration());
                 save(node);
             }
-            case Effect.Refuse(var holder, var reason) -> {
+            case NodeEffect.Refuse(var holder, var reason) -> {
                 refused((Link) holder);
                 holder.refused(reason);
             }
-            case Effect.Dismiss(var holder) -> holder.stopped();
-            case Effect.Put(var node) -> {
+            case NodeEffect.Dismiss(var holder) -> holder.stopped();
+            case NodeEffect.Put(var node) -> {
                 invariants.shown(node);
                 save(node);
             }
-            case Effect.Remove(var node) -> {
+            case NodeEffect.Remove(var node) -> {
                 invariants.removed(node);
                 write(node.name(), Optional.empty());
             }
-            case Effect.Log _ -> {}
-            case Effect.CheckConnection(var name, var holder, var claimant) ->
+            case NodeEffect.Log _ -> {}
+            case NodeEffect.CheckConnection(var name, var holder, var claimant) ->
                     time.soon(() -> {
                         if (holder.hasHungUp()) {
-                            post(new Event.Left(name, holder));
+                            post(new NodeEvent.Left(name, holder));
                         }
-                        post(new Event.StillHeld(name, holder, claimant));
+                        post(new NodeEvent.StillHeld(name, holder, claimant));
                     });
-            case Effect.Inspect(var node) -> time.soon(() -> inspect(node));
-            case Effect.ReadSockets(var node, long probeId) -> {
+            case NodeEffect.Inspect(var node) -> time.soon(() -> inspect(node));
+            case NodeEffect.ReadSockets(var node, long probeId) -> {
                 invariants.asking(node, false);
                 time.soon(() ->
                         answer(
                                 node,
-                                new Event.SocketsRead(node.name(), probeId, listeners(node)),
+                                new NodeEvent.SocketsRead(node.name(), probeId, listeners(node)),
                                 Optional.empty()));
             }
-            case Effect.Dial dial -> {
+            case NodeEffect.Dial dial -> {
                 invariants.asking(dial.node(), dial.asksName());
                 Optional<Life> meant = invariants.owner(dial.node().name());
                 time.soon(() -> dial(dial, meant));
@@ -183,14 +183,14 @@ final class SimulatedPeer {
     private void inspect(NodeRecord node) {
         FirstProbe when = time.pick(List.of(FirstProbe.values()));
         post(
-                new Event.Inspected(
+                new NodeEvent.Inspected(
                         node.name(),
                         node.registration().id(),
                         listeners(node).orElse(List.of()),
                         when));
     }
 
-    private void dial(Effect.Dial dial, Optional<Life> meant) {
+    private void dial(NodeEffect.Dial dial, Optional<Life> meant) {
         NodeRecord node = dial.node();
         Optional<Life> there = listening(node);
         time.after(
@@ -203,12 +203,12 @@ final class SimulatedPeer {
                     ProbeReply reply = there.map(it -> it.reply(dial.asksName())).orElse(nobody);
                     answer(
                             node,
-                            new Event.Replied(node.name(), dial.probe(), reply),
+                            new NodeEvent.Replied(node.name(), dial.probe(), reply),
                             meant.filter(_ -> reply == ProbeReply.Unnamed.DECLINED));
                 });
     }
 
-    private void answer(NodeRecord node, Event result, Optional<Life> declining) {
+    private void answer(NodeRecord node, NodeEvent result, Optional<Life> declining) {
         time.soon(() ->
                 post(() -> {
                     invariants.answered(node);

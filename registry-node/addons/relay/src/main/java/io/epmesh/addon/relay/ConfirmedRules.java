@@ -113,7 +113,7 @@ public record ConfirmedRules(
 
     private CompletionStage<RuleResult> confirmed(RuleResult result) {
         List<PeerId> relays =
-                TargetLocator.tunnels(names.get()).keySet().stream()
+                TargetLocator.trunks(names.get()).keySet().stream()
                         .filter(peer -> !result.warnings().contains(silent(peer)))
                         .toList();
         if (relays.isEmpty() || !(result.outcome() instanceof WriteOutcome.Done)) {
@@ -208,7 +208,7 @@ public record ConfirmedRules(
     }
 
     /// Whether a relay applies the wanted effect to one direction. An open direction also satisfies
-    /// a wanted delay, because only one of a tunnel's two relays delays each direction.
+    /// a wanted delay, because only one of a trunk's two relays delays each direction.
     private static boolean follows(Effect actual, Effect wanted) {
         return actual.equals(wanted)
                 || (wanted instanceof Effect.Slow && actual instanceof Effect.Open);

@@ -66,9 +66,9 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
         NameTable now = table.get();
         return OwnAddresses.contains(client)
                 ? Optional.empty()
-                : TargetLocator.tunnels(now).entrySet().stream()
-                        .filter(tunnel ->
-                                now.description(tunnel.getKey())
+                : TargetLocator.trunks(now).entrySet().stream()
+                        .filter(trunk ->
+                                now.description(trunk.getKey())
                                         .filter(peer -> PeerAddresses.of(peer).contains(client))
                                         .isPresent())
                         .map(Map.Entry::getValue)

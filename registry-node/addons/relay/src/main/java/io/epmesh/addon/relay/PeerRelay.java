@@ -15,7 +15,7 @@ import io.epmesh.addon.relay.proxy.OpenResult;
 import io.epmesh.addon.relay.proxy.Relay;
 import io.epmesh.addon.relay.proxy.RelayLimits;
 import io.epmesh.addon.relay.proxy.Target;
-import io.epmesh.addon.relay.proxy.TunnelSettings;
+import io.epmesh.addon.relay.proxy.TrunkSettings;
 import io.epmesh.api.config.Allowed;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.RelayMode;
@@ -48,12 +48,12 @@ import java.util.function.Supplier;
 ///
 /// Some features need a relay even if it is configured off: connections to nodes on hosts without
 /// an epmd, connections for clients of a forwarded port, and listing the cables of other relays.
-/// For these, a relay without a tunnel port starts on first use.
+/// For these, a relay without a trunk port starts on first use.
 public final class PeerRelay implements AutoCloseable {
     private static final Logger LOG = System.getLogger(PeerRelay.class.getName());
 
     private final Configuration configuration;
-    private final TunnelKey key;
+    private final TrunkKey key;
     private final RelayResolver resolver;
     private final Supplier<NameTable> table;
     private final SourceFinder sources;
@@ -72,7 +72,7 @@ public final class PeerRelay implements AutoCloseable {
     /// @param sources finds the node that opened a connection
     public PeerRelay(
             Configuration configuration,
-            TunnelKey key,
+            TrunkKey key,
             Resolver resolver,
             Supplier<NameTable> table,
             SourceFinder sources,
@@ -90,7 +90,7 @@ public final class PeerRelay implements AutoCloseable {
         this.guard = new LoopbackGuard(configuration.relay().meshHosts());
     }
 
-    /// Opens the tunnel port if the relay is configured on. Call it before any other method.
+    /// Opens the trunk port if the relay is configured on. Call it before any other method.
     ///
     /// @throws IOException if it cannot listen on the port; says why in one sentence
     public synchronized void start() throws IOException {
@@ -98,15 +98,15 @@ public final class PeerRelay implements AutoCloseable {
             return;
         }
         InetAddress gossip = configuration.gossip().address();
-        TunnelSettings tunnel =
-                new TunnelSettings(
+        TrunkSettings trunk =
+                new TrunkSettings(
                         new InetSocketAddress(
                                 OwnAddresses.contains(gossip) ? gossip : OwnAddresses.loopback(),
                                 configuration.relay().port()),
                         key,
                         (target, caller) ->
                                 FullName.read(target).flatMap(it -> placeHere(it, caller)));
-        started = Optional.of(Relay.start(Optional.of(tunnel), key, limits, sources, gatekeeper));
+        started = Optional.of(Relay.start(Optional.of(trunk), key, limits, sources, gatekeeper));
         LOG.log(
                 Level.INFO,
                 "the relay is on: connections through it end when this peer stops, unless both"
@@ -205,18 +205,18 @@ public final class PeerRelay implements AutoCloseable {
         return resolver.onLoopbackOf(client, node).map(it -> new Endpoint(address, it.port()));
     }
 
-    /// {@return where the tunnel listens; empty if the relay is configured off}
+    /// {@return where the trunk listens; empty if the relay is configured off}
     public Optional<InetSocketAddress> address() {
-        return started().flatMap(Relay::tunnelAddress);
+        return started().flatMap(Relay::trunkAddress);
     }
 
-    /// Moves the tunnel to this host's new address. Cables stay open. A failure is logged, and the
+    /// Moves the trunk to this host's new address. Cables stay open. A failure is logged, and the
     /// old address stays.
     public void moveTo(InetAddress address) {
         Optional<Relay> relay = started();
         try {
             if (relay.isPresent()) {
-                relay.get().moveTunnel(address);
+                relay.get().moveTrunk(address);
             }
         } catch (IOException e) {
             LOG.log(Level.ERROR, e.getMessage());
@@ -360,7 +360,7 @@ public final class PeerRelay implements AutoCloseable {
         NO_ADDRESS
     }
 
-    /// Turns a client's connection into a cable with [Relay#adopt], if the mesh knows the target
+    /// Turns a client's connection into a cable with [Relay#takeOver], if the mesh knows the target
     /// node.
     ///
     /// @param source full name of the client's node, if it has one
@@ -400,7 +400,7 @@ public final class PeerRelay implements AutoCloseable {
                         var _ = prove(port);
                     });
                 }
-                adopt(handover);
+                takeOver(handover);
                 if (client.isLoopbackAddress()
                         && !wanted.byLocalNode()
                         && wanted.purpose() != ConnectMode.RESUME_STREAM) {
@@ -415,9 +415,9 @@ public final class PeerRelay implements AutoCloseable {
         };
     }
 
-    private void adopt(Handover handover) {
+    private void takeOver(Handover handover) {
         try {
-            running().adopt(handover);
+            running().takeOver(handover);
         } catch (IOException e) {
             LOG.log(
                     Level.DEBUG, // frequent: nodes retry at once while the peer stops
@@ -454,9 +454,9 @@ public final class PeerRelay implements AutoCloseable {
         }
     }
 
-    /// Resets the cables that lead through a tunnel to or from one of these hosts.
-    public void resetTunnels(Set<InetAddress> hosts) {
-        started().ifPresent(relay -> relay.resetTunnels(hosts));
+    /// Resets the cables that lead through a trunk to or from one of these hosts.
+    public void resetTrunks(Set<InetAddress> hosts) {
+        started().ifPresent(relay -> relay.resetTrunks(hosts));
     }
 
     /// Ends the connections of these nodes for good, as [Relay#endCablesOf].
@@ -487,9 +487,9 @@ public final class PeerRelay implements AutoCloseable {
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
     }
 
-    CompletionStage<Optional<CableListing>> cablesOf(InetSocketAddress tunnel) {
+    CompletionStage<Optional<CableListing>> cablesOf(InetSocketAddress trunk) {
         try {
-            return running().cablesOf(tunnel);
+            return running().cablesOf(trunk);
         } catch (IOException stopping) {
             return CompletableFuture.completedFuture(Optional.empty());
         }

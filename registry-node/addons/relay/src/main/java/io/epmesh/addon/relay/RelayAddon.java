@@ -45,7 +45,7 @@ public final class RelayAddon implements RelayHooks {
     /// Builds the parts. No port is opened yet.
     public RelayAddon(RegistryParts registry, LookupParts lookups, Optional<MeshKey> meshKey)
             throws IOException {
-        TunnelKey key = TunnelKey.of(meshKey);
+        TrunkKey key = TrunkKey.of(meshKey);
         this.peers = lookups.peers();
         this.registry = registry;
         Configuration configuration = registry.configuration();
@@ -82,12 +82,12 @@ public final class RelayAddon implements RelayHooks {
         replication.onPublished(meshRules::published);
     }
 
-    /// The round trip to the peer whose tunnel port is at an address, even while that peer is down.
-    private RoundTrip roundTripTo(InetAddress tunnel) {
+    /// The round trip to the peer whose trunk port is at an address, even while that peer is down.
+    private RoundTrip roundTripTo(InetAddress trunk) {
         RoundTrips measured = registry.replication().running().roundTrips();
         return registry.replication().table().descriptions().entrySet().stream()
                 .filter(it ->
-                        Addresses.parse(it.getValue().gossipHost()).equals(Optional.of(tunnel)))
+                        Addresses.parse(it.getValue().gossipHost()).equals(Optional.of(trunk)))
                 .map(it -> measured.to(it.getKey()))
                 .max(Comparator.naturalOrder())
                 .orElse(RoundTrip.FAST);
@@ -116,7 +116,7 @@ public final class RelayAddon implements RelayHooks {
 
     @Override
     public void resetCablesOf(Set<InetAddress> hosts) {
-        relay.resetTunnels(hosts);
+        relay.resetTrunks(hosts);
     }
 
     public Rules rules() {
@@ -137,10 +137,9 @@ public final class RelayAddon implements RelayHooks {
         relay.start();
         meshRules.attach(relay.control());
         relay.address()
-                .ifPresent(tunnel ->
+                .ifPresent(trunk ->
                         registry.nodes()
-                                .describe(
-                                        it -> it.toBuilder().relayPort(tunnel.getPort()).build()));
+                                .describe(it -> it.toBuilder().relayPort(trunk.getPort()).build()));
     }
 
     @Override

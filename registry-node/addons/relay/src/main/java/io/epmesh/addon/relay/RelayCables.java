@@ -37,9 +37,9 @@ record RelayCables(PeerRelay relay, Supplier<NameTable> table) implements CableC
     @Override
     public CompletionStage<MeshCables> meshCables() {
         Map<PeerId, CompletableFuture<Optional<CableListing>>> answers = new LinkedHashMap<>();
-        TargetLocator.tunnels(table.get())
-                .forEach((peer, tunnel) ->
-                        answers.put(peer, relay.cablesOf(tunnel).toCompletableFuture()));
+        TargetLocator.trunks(table.get())
+                .forEach((peer, trunk) ->
+                        answers.put(peer, relay.cablesOf(trunk).toCompletableFuture()));
         return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
                 .thenCombine(cables(), (_, own) -> merge(own, answers));
     }

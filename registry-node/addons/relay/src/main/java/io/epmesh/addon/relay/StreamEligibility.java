@@ -27,7 +27,7 @@ record StreamEligibility(FullName node, Target place, NameTable table) {
                 table.lookup(node)
                         .or(() ->
                                 table.lookupAssumed(node.name())
-                                        .filter(_ -> place instanceof Target.Tunnelled));
+                                        .filter(_ -> place instanceof Target.ViaTrunk));
         return entry.flatMap(table::registration)
                 .map(registration -> obstacle(entry.orElseThrow(), registration))
                 .orElse(Optional.of(NotResumableReason.TARGET_NOT_REGISTERED));
@@ -46,7 +46,7 @@ record StreamEligibility(FullName node, Target place, NameTable table) {
         if (entry.state() == NodeEntry.State.ORPHANED) {
             return Optional.of(NotResumableReason.TARGET_PEER_AWAY);
         }
-        return place instanceof Target.Tunnelled
+        return place instanceof Target.ViaTrunk
                 ? Optional.empty()
                 : Optional.of(NotResumableReason.TARGET_IN_OTHER_NETWORK);
     }

@@ -67,22 +67,22 @@ final class TargetLocator {
     }
 
     private Optional<Target> elsewhere(PublishedNode node, PeerDescription owner, NodeEntry entry) {
-        // A node in a container is reached through the tunnel even while its peer is down, because
+        // A node in a container is reached through the trunk even while its peer is down, because
         // on this host the same address may belong to a different container.
-        boolean usesTunnel =
+        boolean usesTrunk =
                 PeerAddresses.isBehindRelay(node.registeredAddress(owner), owner)
                         || (entry.state() == NodeEntry.State.UP && !namesOtherNetwork(node, owner));
         String direct =
                 node.hasOwnAddress()
                         ? PeerAddresses.addressForPeers(node, owner)
                         : resolvedHosts.addressOf(entry);
-        return tunnel(owner)
-                .filter(_ -> usesTunnel)
-                .<Target>map(Target.Tunnelled::new)
+        return trunk(owner)
+                .filter(_ -> usesTrunk)
+                .<Target>map(Target.ViaTrunk::new)
                 .or(() -> address(direct, node.port()).map(TargetLocator::near));
     }
 
-    /// Whether the node is named by an address of its host at which the tunnel does not listen.
+    /// Whether the node is named by an address of its host at which the trunk does not listen.
     private static boolean namesOtherNetwork(PublishedNode node, PeerDescription owner) {
         Optional<InetAddress> named = PeerAddresses.namedHostAddress(node, owner);
         return named.isPresent() && !named.equals(Addresses.parse(owner.gossipHost()));
@@ -135,19 +135,19 @@ final class TargetLocator {
         return new Target.Direct(List.copyOf(all));
     }
 
-    /// The tunnel ports of the other living peers.
-    static Map<PeerId, InetSocketAddress> tunnels(NameTable now) {
-        Map<PeerId, InetSocketAddress> tunnels = new TreeMap<>();
+    /// The trunk ports of the other living peers.
+    static Map<PeerId, InetSocketAddress> trunks(NameTable now) {
+        Map<PeerId, InetSocketAddress> trunks = new TreeMap<>();
         now.descriptions()
                 .forEach((peer, description) -> {
                     if (now.isLiving(peer) && !peer.equals(now.snapshot().self())) {
-                        tunnel(description).ifPresent(tunnel -> tunnels.put(peer, tunnel));
+                        trunk(description).ifPresent(trunk -> trunks.put(peer, trunk));
                     }
                 });
-        return tunnels;
+        return trunks;
     }
 
-    private static Optional<InetSocketAddress> tunnel(PeerDescription peer) {
+    private static Optional<InetSocketAddress> trunk(PeerDescription peer) {
         return peer.relayPort() == 0
                 ? Optional.empty()
                 : address(peer.gossipHost(), peer.relayPort());

@@ -46,7 +46,7 @@ public final class FakeRelayMesh extends FakeMesh implements Rules {
             PeerRelay relay =
                     new PeerRelay(
                             configuration,
-                            TunnelKey.of(Optional.empty()),
+                            TrunkKey.of(Optional.empty()),
                             Resolvers.of(
                                     configuration,
                                     Resolvers.host(new MeshState().own(1), _ -> Optional.empty())),

@@ -125,12 +125,12 @@ class PeerRelayTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
-    void tunnel_betweenRelays_needsTheSameKey() throws Exception {
+    void trunk_betweenRelays_needsTheSameKey() throws Exception {
         mesh.register(2, MeshState.verified("x@mesh", x.getLocalPort()));
         MeshKey theirs = newKey("key");
-        TunnelKey key = TunnelKey.of(Optional.of(theirs));
+        TrunkKey key = TrunkKey.of(Optional.of(theirs));
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.MESH_HOST, "mesh"), key);
-        start(2, Map.of(ConfigurationKey.MESH_HOST, "mesh"), TunnelKey.of(Optional.of(theirs)));
+        start(2, Map.of(ConfigurationKey.MESH_HOST, "mesh"), TrunkKey.of(Optional.of(theirs)));
         ViaRelay target = (ViaRelay) atMeshAddress("x");
         int port = port(h1.open(target, MESH));
         assertReached(port, MESH);
@@ -154,13 +154,13 @@ class PeerRelayTest {
                 start(
                         1,
                         Map.of(ConfigurationKey.MESH_HOST, "mesh"),
-                        TunnelKey.of(Optional.of(theirs)));
-        start(2, Map.of(ConfigurationKey.MESH_HOST, "mesh"), TunnelKey.of(Optional.of(theirs)));
+                        TrunkKey.of(Optional.of(theirs)));
+        start(2, Map.of(ConfigurationKey.MESH_HOST, "mesh"), TrunkKey.of(Optional.of(theirs)));
         ViaRelay target = (ViaRelay) atMeshAddress("x");
         assertReached(port(h1.open(target, MESH)), MESH);
         mesh.describe(3, "127.0.0.1", "h3");
 
-        TunnelKey key = TunnelKey.of(Optional.of(newKey("other")));
+        TrunkKey key = TrunkKey.of(Optional.of(newKey("other")));
         try (PeerRelay off = start(3, Map.of(), key)) {
             CableControl h3 = off.control();
             assertThat(get(h3.meshCables()).silent()).hasSize(2);
@@ -172,7 +172,7 @@ class PeerRelayTest {
     }
 
     @Test
-    void open_nodeOfOrphanedPeer_isDialledWithoutTunnel() throws Exception {
+    void open_nodeOfOrphanedPeer_isDialledWithoutTrunk() throws Exception {
         mesh.register(2, MeshState.verified("x@h2", x.getLocalPort()));
         start(2, Map.of(ConfigurationKey.RELAY, "all")).close();
         mesh.phase(2, Phase.ORPHANED);
@@ -253,10 +253,10 @@ class PeerRelayTest {
     }
 
     private PeerRelay start(int number, Map<ConfigurationKey, String> settings) throws Exception {
-        return start(number, settings, TunnelKey.of(Optional.empty()));
+        return start(number, settings, TrunkKey.of(Optional.empty()));
     }
 
-    private PeerRelay start(int number, Map<ConfigurationKey, String> settings, TunnelKey key)
+    private PeerRelay start(int number, Map<ConfigurationKey, String> settings, TrunkKey key)
             throws Exception {
         Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
         flags.put(ConfigurationKey.HOST_NAME, "h" + number);

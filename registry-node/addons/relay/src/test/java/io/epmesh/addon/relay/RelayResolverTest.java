@@ -182,8 +182,8 @@ class RelayResolverTest extends LookupFixture {
             case Route.Plain(Resolution.SameHost(PortInfo info)) -> "port " + info.port();
             case Route.ViaRelay(FullName node, Target.Direct(var addresses, _, _), _) ->
                     "relay %s to %s".formatted(node, Addresses.text(addresses.getFirst()));
-            case Route.ViaRelay(FullName node, Target.Tunnelled(var tunnel), _) ->
-                    "relay %s by %s".formatted(node, Addresses.text(tunnel));
+            case Route.ViaRelay(FullName node, Target.ViaTrunk(var trunk), _) ->
+                    "relay %s by %s".formatted(node, Addresses.text(trunk));
             case Route.Plain(Resolution.Unknown _) -> "unknown";
         };
     }

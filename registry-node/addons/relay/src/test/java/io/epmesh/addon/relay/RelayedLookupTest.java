@@ -239,7 +239,7 @@ class RelayedLookupTest {
         relay =
                 new PeerRelay(
                         configuration,
-                        TunnelKey.of(Optional.empty()),
+                        TrunkKey.of(Optional.empty()),
                         resolver,
                         () -> mesh.table(1),
                         SourceFinder.NONE,

@@ -33,7 +33,7 @@ class RulePolicyTest {
     private static final Effect OPEN = Effect.open();
 
     /// The host of a@h1 has its own relay. That relay delays the data from a@h1, but only on cables
-    /// through a tunnel.
+    /// through a trunk.
     private final RulePolicy policy =
             new RulePolicy(
                     table("a@h1", "b@h2", SLOW),
@@ -42,14 +42,14 @@ class RulePolicyTest {
                     CompletableFuture::new);
 
     @Test
-    void cableThroughATunnel_isSlowedOnceEachWay() {
+    void cableThroughATrunk_isSlowedOnceEachWay() {
         assertThat(policy.between("a@h1", "b@h2", Span.HALF))
                 .isEqualTo(new Treatment(OPEN, DELAYED));
     }
 
     /// A remote shell does not register, and a restarted peer may not know the caller yet.
     @Test
-    void cableThroughATunnel_callerIsNotListed_isSlowedOnceEachWay() {
+    void cableThroughATrunk_callerIsNotListed_isSlowedOnceEachWay() {
         MeshState mesh = new MeshState();
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(2, "10.0.0.2", "h2");

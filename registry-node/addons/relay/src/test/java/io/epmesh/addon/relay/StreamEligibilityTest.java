@@ -14,13 +14,12 @@ import io.epmesh.names.PublishedNode;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import org.jgroups.protocols.TUNNEL;
 import org.junit.jupiter.api.Test;
 
 /// Tests whether the peer on h1 offers a stream (a resumable connection) to `x@h2`.
 class StreamEligibilityTest {
     private static final InetSocketAddress ADDRESS = new InetSocketAddress("127.0.0.2", 4372);
-    private static final Target TUNNEL = new Target.Tunnelled(ADDRESS);
+    private static final Target TRUNK = new Target.ViaTrunk(ADDRESS);
     private static final Target OWN_PORT = new Target.Direct(List.of(ADDRESS));
     private static final PublishedNode ORDINARY = MeshState.verified("x@h2", 9100);
     private static final Optional<Treatment> NO_RULE = Optional.of(Treatment.OPEN);
@@ -40,29 +39,29 @@ class StreamEligibilityTest {
     void obstacle_namesWhatIsMissing() {
         assertThat(at(OWN_PORT).obstacle()).contains(NotResumableReason.TARGET_NOT_REGISTERED);
         mesh.register(2, ORDINARY);
-        assertThat(at(TUNNEL).obstacle()).contains(NotResumableReason.TARGET_WITHOUT_PORT);
+        assertThat(at(TRUNK).obstacle()).contains(NotResumableReason.TARGET_WITHOUT_PORT);
         mesh.register(2, withStreams(ORDINARY));
-        assertThat(at(TUNNEL).obstacle()).isEmpty();
+        assertThat(at(TRUNK).obstacle()).isEmpty();
         assertThat(at(OWN_PORT).obstacle()).contains(NotResumableReason.TARGET_IN_OTHER_NETWORK);
         mesh.describe(2, "127.0.0.2", "h2");
         assertThat(at(OWN_PORT).obstacle()).contains(NotResumableReason.TARGET_WITHOUT_RELAY);
     }
 
     @Test
-    void outage_peerIsDown_isDirectOnlyWithoutRuleOrTunnel() {
+    void outage_peerIsDown_isDirectOnlyWithoutRuleOrTrunk() {
         mesh.register(2, withStreams(ORDINARY));
         mesh.phase(2, Phase.ORPHANED);
 
         assertThat(at(OWN_PORT).outage(NO_RULE)).isEqualTo(Outage.THEN_DIRECT);
         assertThat(at(OWN_PORT).outage(Optional.of(Treatment.RESET))).isEqualTo(Outage.THEN_RELAY);
         assertThat(at(OWN_PORT).outage(Optional.empty())).isEqualTo(Outage.THEN_RELAY);
-        assertThat(at(TUNNEL).outage(NO_RULE)).isEqualTo(Outage.THEN_RELAY);
+        assertThat(at(TRUNK).outage(NO_RULE)).isEqualTo(Outage.THEN_RELAY);
     }
 
     @Test
     void outage_nodeWithoutStreams_isAwaitedOnlyWhileItIsAdopted() {
         mesh.register(2, MeshState.adopted(ORDINARY));
-        assertThat(at(TUNNEL).outage(NO_RULE)).isEqualTo(Outage.THEN_RELAY);
+        assertThat(at(TRUNK).outage(NO_RULE)).isEqualTo(Outage.THEN_RELAY);
 
         mesh.register(2, ORDINARY);
         mesh.phase(2, Phase.ORPHANED);

@@ -136,7 +136,7 @@ final class HostsKeeper {
     }
 
     /// Repeats all checks, because new resolver settings may change every result.
-    void systemChanged(SystemResolver system) {
+    void systemChanged(ResolverSettings system) {
         excluded = system.ownNames();
         List<String> defaults = HostFacts.readNames().stream().map(DomainNames::lower).toList();
         aliases =

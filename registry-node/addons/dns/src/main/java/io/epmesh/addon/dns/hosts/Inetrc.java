@@ -61,18 +61,18 @@ public final class Inetrc {
 
     private final Optional<InetSocketAddress> dnsPort;
     private final Path hostsFile;
-    private final SystemResolver system;
+    private final ResolverSettings system;
 
     /// Settings for the system's current resolver configuration.
     ///
     /// @param peer the address of the peer's DNS port
     /// @param hostsFile one of the peer's hosts files, absolute
     public Inetrc(InetSocketAddress peer, Path hostsFile) {
-        this(Optional.of(peer), hostsFile, SystemResolver.read());
+        this(Optional.of(peer), hostsFile, ResolverSettings.read());
     }
 
     /// @param dnsPort empty if the peer has none; nodes then keep their name servers
-    Inetrc(Optional<InetSocketAddress> dnsPort, Path hostsFile, SystemResolver system) {
+    Inetrc(Optional<InetSocketAddress> dnsPort, Path hostsFile, ResolverSettings system) {
         this.dnsPort = dnsPort;
         this.hostsFile = hostsFile;
         this.system = system;

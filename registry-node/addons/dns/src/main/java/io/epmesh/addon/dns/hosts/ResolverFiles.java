@@ -194,13 +194,13 @@ public final class ResolverFiles implements AutoCloseable {
     }
 
     private void refresh(Optional<InetSocketAddress> server) {
-        List<Object> version = SystemResolver.version();
+        List<Object> version = ResolverSettings.version();
         if (version.equals(systemVersion)) {
             hosts.tick();
             return;
         }
         systemVersion = version;
-        SystemResolver system = SystemResolver.read();
+        ResolverSettings system = ResolverSettings.read();
         hosts.systemChanged(system);
         Inetrc forward = new Inetrc(server, forwardFile.path(), system);
         write(Kind.INETRC_FORWARD, forwardInetrc, forward.after(""));

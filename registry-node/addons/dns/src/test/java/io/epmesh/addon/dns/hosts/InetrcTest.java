@@ -54,11 +54,11 @@ class InetrcTest {
     })
     void domain_isSetOnlyWhereEveryNodeWouldFindTheSame(
             String hostName, String hostsLine, String ofResolvConf, String expected) {
-        SystemResolver system =
-                new SystemResolver(
+        ResolverSettings system =
+                new ResolverSettings(
                         new ResolvConf(List.of(), List.of(), Optional.ofNullable(ofResolvConf)),
                         hostName,
-                        SystemResolver.canonicalName(hostName, HostsLine.parse(hostsLine)));
+                        ResolverSettings.canonicalName(hostName, HostsLine.parse(hostsLine)));
         assertThat(system.domain()).isEqualTo(Optional.ofNullable(expected));
     }
 
@@ -96,6 +96,7 @@ class InetrcTest {
         return new Inetrc(
                 Optional.of(PEER),
                 Path.of("/my \"data\\/hosts"),
-                new SystemResolver(ResolvConf.parse(List.of(resolvConf)), "h1", Optional.empty()));
+                new ResolverSettings(
+                        ResolvConf.parse(List.of(resolvConf)), "h1", Optional.empty()));
     }
 }

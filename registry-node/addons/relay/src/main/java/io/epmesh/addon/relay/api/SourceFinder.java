@@ -23,7 +23,7 @@ public interface SourceFinder {
     /// Finds the relay to ask instead, if the node is on another host.
     ///
     /// @param client address from which the node connected
-    /// @return the tunnel port of that host's relay; empty if [#find] is to be asked
+    /// @return the trunk port of that host's relay; empty if [#find] is to be asked
     default Optional<InetSocketAddress> relayOf(InetAddress client) {
         return Optional.empty();
     }

@@ -48,7 +48,7 @@ final class CableEnd extends ChannelInboundHandlerAdapter {
         cable.closed(context.channel());
     }
 
-    /// Closes the socket after an error, such as a connection reset or a corrupt tunnel frame.
+    /// Closes the socket after an error, such as a connection reset or a corrupt trunk frame.
     /// [#channelInactive] then notifies the cable.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {

@@ -29,7 +29,7 @@ final class CableListeners {
     private final Cables cables;
     private final Connector connector;
     private final SourceFinder sources;
-    private final TunnelClient tunnels;
+    private final TrunkClient trunks;
     private final Gatekeeper keeper;
     private final Map<ListenerSpec, Listener> listeners = new HashMap<>();
 
@@ -40,14 +40,14 @@ final class CableListeners {
             Cables cables,
             Connector connector,
             SourceFinder sources,
-            TunnelClient tunnels,
+            TrunkClient trunks,
             Gatekeeper keeper) {
         this.bootstrap = bootstrap;
         this.limits = limits;
         this.cables = cables;
         this.connector = connector;
         this.sources = sources;
-        this.tunnels = tunnels;
+        this.trunks = trunks;
         this.keeper = keeper;
     }
 
@@ -149,7 +149,7 @@ final class CableListeners {
             return sources.find(client, server);
         }
         CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
-        tunnels.findSource(elsewhere.get(), new TunnelRequest.FindSource(client, server), answer);
+        trunks.findSource(elsewhere.get(), new TrunkRequest.FindSource(client, server), answer);
         return answer;
     }
 
@@ -206,7 +206,7 @@ final class CableListeners {
                                     channel.pipeline().remove(BeforeCable.class);
                                     addRead(
                                             channel,
-                                            found.filter(TunnelCodec::isName)
+                                            found.filter(TrunkCodec::isName)
                                                     .orElse(spec.fallback()),
                                             bytes);
                                 } else {
@@ -245,7 +245,7 @@ final class CableListeners {
         public void joining(Cable cable) {}
 
         @Override
-        public void failed(Cable cable, TunnelAnswer why) {
+        public void failed(Cable cable, TrunkAnswer why) {
             cable.reset();
         }
     }

@@ -51,7 +51,7 @@ enum CableState {
             return OVER;
         }
         if (is.test(Close.STALLED) && is.test(Close.STREAM) && !is.test(Close.LED_TO_NODE)) {
-            // The tunnel to the other relay broke. A reset is invisible to the applications, and
+            // The trunk to the other relay broke. A reset is invisible to the applications, and
             // the nodes resume the stream when the stall ends.
             return OVER;
         }

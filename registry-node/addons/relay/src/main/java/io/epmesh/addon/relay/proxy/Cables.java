@@ -116,7 +116,7 @@ final class Cables implements Cable.Owner {
         }
     }
 
-    void resetTunnels(Set<InetAddress> hosts) {
+    void resetTrunks(Set<InetAddress> hosts) {
         for (Cable cable : List.copyOf(cables.values())) {
             if (cable.span() == Policy.Span.HALF && cable.hasEndAt(hosts)) {
                 cable.resetPermanently();

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/// Connects new cables to their target nodes, either directly or through a tunnel to another host's
+/// Connects new cables to their target nodes, either directly or through a trunk to another host's
 /// relay. A *stream* is a resumable connection, which goes to the stream port of the node's epmesh
 /// client. A *plain* cable goes to the node's distribution port. Confined to the event loop.
 final class Connector {
@@ -38,7 +38,7 @@ final class Connector {
         default void delayed(Cable cable) {}
 
         /// The target could not be connected.
-        void failed(Cable cable, TunnelAnswer why);
+        void failed(Cable cable, TrunkAnswer why);
     }
 
     /// The timeout for a stream port's answer. It is long enough for a busy node, but shorter than
@@ -62,7 +62,7 @@ final class Connector {
     private static final Duration REREGISTER_POLL = Duration.ofMillis(50);
 
     private final Bootstrap bootstrap;
-    private final TunnelClient tunnels;
+    private final TrunkClient trunks;
     private final Gatekeeper keeper;
     private final Duration resumeTimeout;
     private final Deadlines deadlines;
@@ -72,9 +72,9 @@ final class Connector {
     ///
     /// @param bootstrap has its event loop group, channel type and options set
     /// @param limits its `connect` timeout also limits the wait for a resumed stream
-    Connector(Bootstrap bootstrap, TunnelClient tunnels, Gatekeeper keeper, RelayLimits limits) {
+    Connector(Bootstrap bootstrap, TrunkClient trunks, Gatekeeper keeper, RelayLimits limits) {
         this.bootstrap = bootstrap;
-        this.tunnels = tunnels;
+        this.trunks = trunks;
         this.keeper = keeper;
         this.resumeTimeout = limits.connect();
         this.deadlines = limits.deadlines();
@@ -103,8 +103,7 @@ final class Connector {
                     when mode == ConnectMode.OPEN_STREAM && direct.later().isPresent() ->
                     awaitReregistration(cable, direct, deadlines.of(REREGISTER_TIMEOUT), listener);
             case Target.Direct direct -> withoutStream(cable, direct, mode, listener);
-            case Target.Tunnelled(InetSocketAddress tunnel) ->
-                    viaTunnel(cable, tunnel, mode, listener);
+            case Target.ViaTrunk(InetSocketAddress trunk) -> viaTrunk(cable, trunk, mode, listener);
         }
     }
 
@@ -207,7 +206,7 @@ final class Connector {
     private void withoutStream(
             Cable cable, Target.Direct destination, ConnectMode mode, Listener listener) {
         if (mode == ConnectMode.RESUME_STREAM) {
-            fail(cable, TunnelAnswer.NOT_REACHED, listener);
+            fail(cable, TrunkAnswer.NOT_REACHED, listener);
         } else if (!cable.isOver()) {
             if (mode == ConnectMode.OPEN_STREAM) {
                 cable.recordNotResumable(NotResumableReason.TARGET_WITHOUT_PORT);
@@ -241,24 +240,24 @@ final class Connector {
                             } else if (addresses.hasNext() && !cable.isOver()) {
                                 dial(cable, addresses, listener, connected);
                             } else {
-                                fail(cable, TunnelAnswer.NOT_REACHED, listener);
+                                fail(cable, TrunkAnswer.NOT_REACHED, listener);
                             }
                         });
     }
 
-    private void viaTunnel(
-            Cable cable, InetSocketAddress tunnel, ConnectMode mode, Listener listener) {
-        TunnelRequest.Join request = new TunnelRequest.Join(cable.source(), cable.target(), mode);
+    private void viaTrunk(
+            Cable cable, InetSocketAddress trunk, ConnectMode mode, Listener listener) {
+        TrunkRequest.Join request = new TrunkRequest.Join(cable.source(), cable.target(), mode);
         Supplier<ChannelHandler> answer = () -> new Answered(cable, mode, listener);
-        Runnable refuse = () -> fail(cable, TunnelAnswer.NOT_REACHED, listener);
+        Runnable refuse = () -> fail(cable, TrunkAnswer.NOT_REACHED, listener);
         Runnable delayed = () -> listener.delayed(cable);
         if (mode == ConnectMode.RESUME_STREAM) {
-            Supplier<TunnelClient.Progress> call =
-                    () -> tunnels.call(tunnel, request, resumeTimeout, answer, delayed, refuse);
-            resumptions.add(tunnel, request, new ResumeQueue.Attempt(call, refuse));
+            Supplier<TrunkClient.Progress> call =
+                    () -> trunks.call(trunk, request, resumeTimeout, answer, delayed, refuse);
+            resumptions.add(trunk, request, new ResumeQueue.Attempt(call, refuse));
         } else {
             Duration timeout = deadlines.of(JOIN_TIMEOUT);
-            var _ = tunnels.call(tunnel, request, timeout, answer, delayed, refuse);
+            var _ = trunks.call(trunk, request, timeout, answer, delayed, refuse);
         }
     }
 
@@ -276,13 +275,13 @@ final class Connector {
         cable.join(channel, allowsTls);
     }
 
-    /// Allows TLS without a local check. For a tunnel, the remote relay does the check. For a
-    /// stream none is needed, because a stream port leads only to its own node.
+    /// Allows TLS without a local check. For a trunk, the remote relay does the check. For a stream
+    /// none is needed, because a stream port leads only to its own node.
     private static CompletionStage<Boolean> alwaysAllowTls() {
         return CompletableFuture.completedFuture(true);
     }
 
-    private static void fail(Cable cable, TunnelAnswer why, Listener listener) {
+    private static void fail(Cable cable, TrunkAnswer why, Listener listener) {
         if (!cable.isOver()) {
             listener.failed(cable, why);
         }
@@ -301,10 +300,10 @@ final class Connector {
         }
 
         private void refused(byte code) {
-            if (mode == ConnectMode.RESUME_STREAM && code == TunnelAnswer.ENDED.code()) {
-                fail(cable, TunnelAnswer.ENDED, listener);
+            if (mode == ConnectMode.RESUME_STREAM && code == TrunkAnswer.ENDED.code()) {
+                fail(cable, TrunkAnswer.ENDED, listener);
             } else {
-                fail(cable, TunnelAnswer.NOT_REACHED, listener);
+                fail(cable, TrunkAnswer.NOT_REACHED, listener);
             }
         }
 
@@ -312,9 +311,9 @@ final class Connector {
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
             byte code = bytes.readByte();
-            if (code == TunnelAnswer.STREAM.code() && mode != ConnectMode.PLAIN) {
+            if (code == TrunkAnswer.STREAM.code() && mode != ConnectMode.PLAIN) {
                 cable.carryStream();
-            } else if (code != TunnelAnswer.JOINED.code()) {
+            } else if (code != TrunkAnswer.JOINED.code()) {
                 bytes.release();
                 var _ = context.close();
                 refused(code);
@@ -322,7 +321,7 @@ final class Connector {
             }
             Channel channel = context.channel();
             channel.pipeline().remove(Deadline.class);
-            channel.pipeline().addLast(TunnelFrames.of(cable));
+            channel.pipeline().addLast(TrunkFrames.of(cable));
             join(cable, channel, listener, Connector::alwaysAllowTls);
             if (bytes.isReadable()) {
                 context.fireChannelRead(bytes); // the target sent data at once

@@ -11,7 +11,7 @@ import io.netty.channel.socket.DuplexChannel;
 
 /// Sends data as frames, `length:32 bytes[length]`, and a [CloseReason] after the last one. Owned
 /// by the event loop.
-sealed class FrameWriter extends ChannelDuplexHandler permits StreamEnd, TunnelFrames {
+sealed class FrameWriter extends ChannelDuplexHandler permits StreamEnd, TrunkFrames {
     /// The maximum payload of a frame. It is far larger than a single socket read, so data rarely
     /// needs splitting.
     static final int MAX_FRAME_BYTES = 1 << 20;

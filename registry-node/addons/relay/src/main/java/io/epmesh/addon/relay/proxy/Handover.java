@@ -50,8 +50,8 @@ public record Handover(
     }
 
     public Handover {
-        TunnelCodec.checkName("source", source);
-        TunnelCodec.checkName("target", target);
+        TrunkCodec.checkName("source", source);
+        TrunkCodec.checkName("target", target);
     }
 
     /// Makes the cable. Called on the relay's loop, once the channel is registered there.
@@ -100,8 +100,8 @@ public record Handover(
         }
 
         @Override
-        public void failed(Cable cable, TunnelAnswer why) {
-            Outcome outcome = why == TunnelAnswer.ENDED ? Outcome.ENDED : Outcome.NOT_REACHED;
+        public void failed(Cable cable, TrunkAnswer why) {
+            Outcome outcome = why == TrunkAnswer.ENDED ? Outcome.ENDED : Outcome.NOT_REACHED;
             var _ = channel.writeAndFlush(bytes(outcome)).addListener(ChannelFutureListener.CLOSE);
         }
     }

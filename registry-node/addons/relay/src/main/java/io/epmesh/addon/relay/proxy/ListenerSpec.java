@@ -26,9 +26,9 @@ public record ListenerSpec(
         Optional<InetAddress> onlyClient,
         NotResumableReason notResumableReason) {
     public ListenerSpec {
-        TunnelCodec.checkName("target", target);
-        source.ifPresent(name -> TunnelCodec.checkName("source", name));
-        TunnelCodec.checkName("fallback", fallback);
+        TrunkCodec.checkName("target", target);
+        source.ifPresent(name -> TrunkCodec.checkName("source", name));
+        TrunkCodec.checkName("fallback", fallback);
     }
 
     boolean admits(InetAddress client) {
@@ -38,7 +38,7 @@ public record ListenerSpec(
     static Policy.Span span(Target destination) {
         return switch (destination) {
             case Target.Direct _ -> Policy.Span.WHOLE;
-            case Target.Tunnelled _ -> Policy.Span.HALF;
+            case Target.ViaTrunk _ -> Policy.Span.HALF;
         };
     }
 }

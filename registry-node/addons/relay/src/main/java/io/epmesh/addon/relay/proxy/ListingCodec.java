@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The wire format of the answer to [TunnelRequest.ListCables], defined only here:
+/// The wire format of the answer to [TrunkRequest.ListCables], defined only here:
 ///
 /// ```
 /// status:8=0 length:32 total:32 cable*             length of all that follows, at most 4 MiB
@@ -35,7 +35,7 @@ final class ListingCodec {
     private static final int STATUS_BYTES = 1;
     private static final int LENGTH_BYTES = 4;
     private static final int TOTAL_BYTES = 4;
-    private static final int MAX_CABLE_BYTES = 2 * (2 + TunnelCodec.MAX_NAME_BYTES) + 128;
+    private static final int MAX_CABLE_BYTES = 2 * (2 + TrunkCodec.MAX_NAME_BYTES) + 128;
     private static final List<CableView.State> STATES =
             List.of(CableView.State.WAITING, CableView.State.JOINED, CableView.State.BROKEN);
 
@@ -43,7 +43,7 @@ final class ListingCodec {
 
     /// Encodes a listing of `cables`, which are keyed by id.
     static void encode(Map<Long, CableView> cables, ByteBuf out) {
-        out.writeByte(TunnelAnswer.JOINED.code());
+        out.writeByte(TrunkAnswer.JOINED.code());
         int start = out.writerIndex();
         out.writeInt(0).writeInt(cables.size());
         for (Map.Entry<Long, CableView> cable : cables.entrySet()) {
@@ -58,8 +58,8 @@ final class ListingCodec {
     private static void encode(long id, CableView cable, ByteBuf out) {
         int start = out.writerIndex();
         out.writeShort(0).writeLong(id);
-        TunnelCodec.writeName(out, cable.source());
-        TunnelCodec.writeName(out, cable.target());
+        TrunkCodec.writeName(out, cable.source());
+        TrunkCodec.writeName(out, cable.target());
         out.writeByte(STATES.indexOf(cable.state()));
         if (cable.treatment().equals(Treatment.RESET)) {
             out.writeByte(1);
@@ -97,7 +97,7 @@ final class ListingCodec {
         }
         int status = in.getByte(in.readerIndex());
         int length = in.getInt(in.readerIndex() + STATUS_BYTES);
-        if (status != TunnelAnswer.JOINED.code() || length < TOTAL_BYTES || length > MAX_BYTES) {
+        if (status != TrunkAnswer.JOINED.code() || length < TOTAL_BYTES || length > MAX_BYTES) {
             throw new CorruptedFrameException(
                     "cables: status %d, %d bytes (expected: 0, and %d..%d)"
                             .formatted(status, length, TOTAL_BYTES, MAX_BYTES));
@@ -123,8 +123,8 @@ final class ListingCodec {
         in.skipBytes(Long.BYTES);
         CableView cable =
                 new CableView(
-                        TunnelCodec.readName(in),
-                        TunnelCodec.readName(in),
+                        TrunkCodec.readName(in),
+                        TrunkCodec.readName(in),
                         STATES.get(in.readUnsignedByte()),
                         treatment(in),
                         Duration.ofNanos(in.readLong()),

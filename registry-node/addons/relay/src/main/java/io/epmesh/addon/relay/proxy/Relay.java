@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 
 /// A TCP proxy for connections between Erlang nodes, which can delay, stall or reset them as a
 /// policy requires. Each proxied connection is a *cable*. Relays on different hosts reach each
-/// other through their *tunnel ports*.
+/// other through their *trunk ports*.
 ///
 /// All state is confined to the event loop `relay`. Any other thread may call the methods; those
 /// that return a stage never block.
@@ -33,31 +33,31 @@ public final class Relay implements AutoCloseable {
     private final Cables cables;
     private final Connector connector;
     private final CableListeners listeners;
-    private final Optional<TunnelListener> tunnel;
-    private final TunnelClient tunnels;
+    private final Optional<TrunkListener> trunk;
+    private final TrunkClient trunks;
 
-    /// Starts a relay and opens its tunnel port. All data passes unhindered until [#applyPolicy]
+    /// Starts a relay and opens its trunk port. All data passes unhindered until [#applyPolicy]
     /// sets a policy.
     ///
-    /// @param tunnelSettings how relays reach each other; if empty, this relay has no tunnel port,
+    /// @param trunkSettings how relays reach each other; if empty, this relay has no trunk port,
     ///   but can still connect to those of other relays
     /// @param tls the TLS settings for new connections to other relays; clear text if empty
     /// @param sources identifies the node that opened a connection, if the first message has no
     ///   name
     /// @param keeper decides which clients may connect, and which targets may be reached with TLS
-    /// @throws IOException if the tunnel port cannot be opened, with the address and the reason
+    /// @throws IOException if the trunk port cannot be opened, with the address and the reason
     public static Relay start(
-            Optional<TunnelSettings> tunnelSettings,
-            Supplier<Optional<TunnelSettings.Tls>> tls,
+            Optional<TrunkSettings> trunkSettings,
+            Supplier<Optional<TrunkSettings.Tls>> tls,
             RelayLimits limits,
             SourceFinder sources,
             Gatekeeper keeper)
             throws IOException {
         return new Relay(
                 new IoThread("relay"),
-                tunnelSettings,
+                trunkSettings,
                 tls,
-                TunnelVersions.OURS,
+                TrunkVersions.OURS,
                 limits,
                 sources,
                 keeper);
@@ -68,9 +68,9 @@ public final class Relay implements AutoCloseable {
     /// @param thread supplies the clock for all timeouts and delays; closing the relay stops it
     Relay(
             IoThread thread,
-            Optional<TunnelSettings> tunnelSettings,
-            Supplier<Optional<TunnelSettings.Tls>> tls,
-            TunnelVersions versions,
+            Optional<TrunkSettings> trunkSettings,
+            Supplier<Optional<TrunkSettings.Tls>> tls,
+            TrunkVersions versions,
             RelayLimits limits,
             SourceFinder sources,
             Gatekeeper keeper)
@@ -79,17 +79,17 @@ public final class Relay implements AutoCloseable {
         loop = new RelayLoop(thread, new ReadSizes(held));
         ServerBootstrap accepting = loop.accepting();
         Bootstrap connecting = loop.connecting(limits.connect());
-        tunnels = new TunnelClient(connecting, tls, versions, loop.tlsExecutor(), limits);
+        trunks = new TrunkClient(connecting, tls, versions, loop.tlsExecutor(), limits);
         cables = new Cables(limits.cables(), held, keeper);
-        connector = new Connector(connecting, tunnels, keeper, limits);
+        connector = new Connector(connecting, trunks, keeper, limits);
         listeners =
-                new CableListeners(accepting, limits, cables, connector, sources, tunnels, keeper);
-        if (tunnelSettings.isEmpty()) {
-            tunnel = Optional.empty();
+                new CableListeners(accepting, limits, cables, connector, sources, trunks, keeper);
+        if (trunkSettings.isEmpty()) {
+            trunk = Optional.empty();
         } else {
-            TunnelSettings settings = tunnelSettings.get();
-            TunnelPort port =
-                    new TunnelPort(
+            TrunkSettings settings = trunkSettings.get();
+            TrunkPort port =
+                    new TrunkPort(
                             settings,
                             versions,
                             cables,
@@ -99,7 +99,7 @@ public final class Relay implements AutoCloseable {
                             limits.deadlines());
             ServerBootstrap server = accepting.clone().childHandler(port);
             try {
-                tunnel = Optional.of(new TunnelListener(server, settings.listenOn()));
+                trunk = Optional.of(new TrunkListener(server, settings.listenOn()));
             } catch (IOException e) {
                 loop.shutDown(() -> {});
                 throw e;
@@ -117,18 +117,18 @@ public final class Relay implements AutoCloseable {
                         .scheduleWithFixedDelay(cables::sweep, pause, pause, TimeUnit.NANOSECONDS);
     }
 
-    /// Where other relays reach this one; empty if there is no tunnel port.
-    public Optional<InetSocketAddress> tunnelAddress() {
-        return tunnel.map(TunnelListener::address);
+    /// Where other relays reach this one; empty if there is no trunk port.
+    public Optional<InetSocketAddress> trunkAddress() {
+        return trunk.map(TrunkListener::address);
     }
 
-    /// Moves the tunnel port to another address, with the same number. Cables stay open.
+    /// Moves the trunk port to another address, with the same number. Cables stay open.
     ///
     /// @param address of this host
     /// @throws IOException if it cannot, with the address and the reason; the old port stays open
-    public void moveTunnel(InetAddress address) throws IOException {
-        if (tunnel.isPresent()) {
-            tunnel.get().moveTo(address);
+    public void moveTrunk(InetAddress address) throws IOException {
+        if (trunk.isPresent()) {
+            trunk.get().moveTo(address);
         }
     }
 
@@ -148,8 +148,8 @@ public final class Relay implements AutoCloseable {
 
     /// Takes over a connection that another server in this process has accepted, and turns it into
     /// a cable. Must be called on the connection's current event loop.
-    public void adopt(Handover handover) {
-        loop.adopt(handover.channel(), () -> handover.start(cables, connector));
+    public void takeOver(Handover handover) {
+        loop.takeOver(handover.channel(), () -> handover.start(cables, connector));
     }
 
     /// Checks whether a node's epmesh client answers at its port for resumable connections, when
@@ -178,9 +178,9 @@ public final class Relay implements AutoCloseable {
         return done;
     }
 
-    /// Resets the cables that lead through a tunnel to or from one of these hosts.
-    public void resetTunnels(Set<InetAddress> hosts) {
-        loop.run(() -> cables.resetTunnels(hosts), () -> {});
+    /// Resets the cables that lead through a trunk to or from one of these hosts.
+    public void resetTrunks(Set<InetAddress> hosts) {
+        loop.run(() -> cables.resetTrunks(hosts), () -> {});
     }
 
     /// Resets all connections of these nodes, and tells resumable connections not to resume.
@@ -213,11 +213,11 @@ public final class Relay implements AutoCloseable {
 
     /// Asks another relay for its cables.
     ///
-    /// @param tunnel resolved address of its tunnel port
+    /// @param trunk resolved address of its trunk port
     /// @return its answer, within about 1 s on a fast link; empty if there is none
-    public CompletionStage<Optional<CableListing>> cablesOf(InetSocketAddress tunnel) {
+    public CompletionStage<Optional<CableListing>> cablesOf(InetSocketAddress trunk) {
         CompletableFuture<Optional<CableListing>> answer = new CompletableFuture<>();
-        loop.run(() -> tunnels.query(tunnel, answer), () -> answer.complete(Optional.empty()));
+        loop.run(() -> trunks.query(trunk, answer), () -> answer.complete(Optional.empty()));
         return answer;
     }
 
@@ -225,7 +225,7 @@ public final class Relay implements AutoCloseable {
     /// relay's thread.
     @Override
     public void close() {
-        tunnel.ifPresent(TunnelListener::close);
+        trunk.ifPresent(TrunkListener::close);
         loop.shutDown(() -> {
             listeners.close();
             cables.close();

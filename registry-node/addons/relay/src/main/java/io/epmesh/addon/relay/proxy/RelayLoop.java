@@ -83,7 +83,7 @@ final class RelayLoop {
     /// [#accepting]. Closes it if that fails.
     ///
     /// @param moved run on this loop
-    void adopt(Channel channel, Runnable moved) {
+    void takeOver(Channel channel, Runnable moved) {
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);

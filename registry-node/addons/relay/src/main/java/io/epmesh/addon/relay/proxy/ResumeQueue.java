@@ -25,7 +25,7 @@ final class ResumeQueue {
     static final int MAX_CONNECTING = 4;
 
     /// The limit on any link. At most half of these attempts wait at the other relay, which has
-    /// room for [TunnelPort#MAX_PENDING_CONNECTIONS] from all hosts.
+    /// room for [TrunkPort#MAX_PENDING_CONNECTIONS] from all hosts.
     static final int MAX_ON_SLOW_LINK = 128;
 
     /// A generous estimate of the time that a relay computes for one TLS handshake.
@@ -38,10 +38,10 @@ final class ResumeQueue {
     ///
     /// @param call starts connecting
     /// @param refuse tells the client to try again
-    record Attempt(Supplier<TunnelClient.Progress> call, Runnable refuse) {}
+    record Attempt(Supplier<TrunkClient.Progress> call, Runnable refuse) {}
 
-    private static final class Tunnel {
-        final SequencedMap<TunnelRequest.Join, Attempt> waiting = new LinkedHashMap<>();
+    private static final class Trunk {
+        final SequencedMap<TrunkRequest.Join, Attempt> waiting = new LinkedHashMap<>();
         int connecting;
 
         /// The quickest TCP handshake so far.
@@ -54,47 +54,47 @@ final class ResumeQueue {
     }
 
     /// The queue for each remote relay. An entry exists only while an attempt is connecting.
-    private final Map<InetSocketAddress, Tunnel> tunnels = new HashMap<>();
+    private final Map<InetSocketAddress, Trunk> trunks = new HashMap<>();
 
     /// Queues an attempt. If an attempt with an equal request is already waiting, the older attempt
     /// is refused, and the new one takes its position.
-    void add(InetSocketAddress address, TunnelRequest.Join request, Attempt attempt) {
-        Tunnel tunnel = tunnels.computeIfAbsent(address, _ -> new Tunnel());
-        Attempt older = tunnel.waiting.put(request, attempt);
+    void add(InetSocketAddress address, TrunkRequest.Join request, Attempt attempt) {
+        Trunk trunk = trunks.computeIfAbsent(address, _ -> new Trunk());
+        Attempt older = trunk.waiting.put(request, attempt);
         if (older != null) {
             older.refuse().run();
         }
-        advance(address, tunnel);
+        advance(address, trunk);
     }
 
-    private void advance(InetSocketAddress address, Tunnel tunnel) {
-        while (tunnel.connecting < tunnel.limit() && !tunnel.waiting.isEmpty()) {
-            tunnel.connecting++;
-            TunnelClient.Progress call = tunnel.waiting.pollFirstEntry().getValue().call().get();
-            call.connected().thenAccept(roundTrip -> measured(address, tunnel, roundTrip));
-            call.isSent().thenAccept(isSent -> ended(address, tunnel, isSent));
+    private void advance(InetSocketAddress address, Trunk trunk) {
+        while (trunk.connecting < trunk.limit() && !trunk.waiting.isEmpty()) {
+            trunk.connecting++;
+            TrunkClient.Progress call = trunk.waiting.pollFirstEntry().getValue().call().get();
+            call.connected().thenAccept(roundTrip -> measured(address, trunk, roundTrip));
+            call.isSent().thenAccept(isSent -> ended(address, trunk, isSent));
         }
-        if (tunnel.connecting == 0) {
-            tunnels.remove(address, tunnel);
-        }
-    }
-
-    private void measured(InetSocketAddress address, Tunnel tunnel, RoundTrip roundTrip) {
-        if (tunnel.roundTrip.filter(it -> it.compareTo(roundTrip) <= 0).isEmpty()) {
-            tunnel.roundTrip = Optional.of(roundTrip);
-            advance(address, tunnel);
+        if (trunk.connecting == 0) {
+            trunks.remove(address, trunk);
         }
     }
 
-    private void ended(InetSocketAddress address, Tunnel tunnel, boolean isSent) {
-        tunnel.connecting--;
+    private void measured(InetSocketAddress address, Trunk trunk, RoundTrip roundTrip) {
+        if (trunk.roundTrip.filter(it -> it.compareTo(roundTrip) <= 0).isEmpty()) {
+            trunk.roundTrip = Optional.of(roundTrip);
+            advance(address, trunk);
+        }
+    }
+
+    private void ended(InetSocketAddress address, Trunk trunk, boolean isSent) {
+        trunk.connecting--;
         // After a failure, refuse all waiting attempts, because the remote relay may have moved to
         // another address.
         if (!isSent) {
-            List<Attempt> refused = List.copyOf(tunnel.waiting.values());
-            tunnel.waiting.clear();
+            List<Attempt> refused = List.copyOf(trunk.waiting.values());
+            trunk.waiting.clear();
             refused.forEach(it -> it.refuse().run());
         }
-        advance(address, tunnel);
+        advance(address, trunk);
     }
 }

@@ -38,7 +38,7 @@ final class SourceReader extends BeforeCable {
         bytes.release();
         if (!SendName.isIncomplete(read)) {
             ByteBuf all = read.retain();
-            Optional<String> name = name(all).filter(TunnelCodec::isName);
+            Optional<String> name = name(all).filter(TrunkCodec::isName);
             context.pipeline().remove(this);
             done.accept(name, all);
         }

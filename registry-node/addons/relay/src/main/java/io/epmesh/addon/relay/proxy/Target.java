@@ -45,6 +45,6 @@ public sealed interface Target {
 
     /// Another relay dials the target.
     ///
-    /// @param tunnel resolved address of that relay's tunnel port
-    record Tunnelled(InetSocketAddress tunnel) implements Target {}
+    /// @param trunk resolved address of that relay's trunk port
+    record ViaTrunk(InetSocketAddress trunk) implements Target {}
 }

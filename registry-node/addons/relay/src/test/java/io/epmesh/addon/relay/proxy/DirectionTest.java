@@ -69,12 +69,12 @@ class DirectionTest {
     }
 
     @Test
-    void pump_whenAHeaderFillsTheTunnel_keepsFramesWhole() {
+    void pump_whenAHeaderFillsTheTrunk_keepsFramesWhole() {
         Direction direction = slow(one);
         receiver.config().setWriteBufferWaterMark(new WriteBufferWaterMark(1, 2));
         receiver.pipeline()
                 .addLast(
-                        new TunnelFrames(),
+                        new TrunkFrames(),
                         new ChannelInboundHandlerAdapter() {
                             @Override
                             public void channelWritabilityChanged(ChannelHandlerContext context) {

@@ -31,16 +31,16 @@ class EveryByteTest {
     }
 
     @Test
-    void streams_throughATunnelWithoutAKey_arrive() throws Exception {
+    void streams_throughATrunkWithoutAKey_arrive() throws Exception {
         runSeeds(Policy.Span.HALF, Optional.empty());
     }
 
     @Test
-    void streams_throughATunnelWithAKey_arrive(@TempDir Path directory) throws Exception {
-        runSeeds(Policy.Span.HALF, Optional.of(TunnelKeys.make(directory, "mesh")));
+    void streams_throughATrunkWithAKey_arrive(@TempDir Path directory) throws Exception {
+        runSeeds(Policy.Span.HALF, Optional.of(TrunkKeys.make(directory, "mesh")));
     }
 
-    private static void runSeeds(Policy.Span span, Optional<TunnelSettings.Tls> key)
+    private static void runSeeds(Policy.Span span, Optional<TrunkSettings.Tls> key)
             throws Exception {
         // The manual clock runs much faster than real time, so default timeouts would treat a slow
         // reader as dead.

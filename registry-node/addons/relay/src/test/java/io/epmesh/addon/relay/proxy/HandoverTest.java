@@ -63,7 +63,7 @@ class HandoverTest {
     void start() throws IOException {
         target = Nodes.listening();
         relay =
-                Relays.startWithoutTunnel(
+                Relays.startWithoutTrunk(
                         new ManualIoThread(), Optional.empty(), ONE_CABLE, Nodes.ANY_TLS);
         Channel listener =
                 server.accepting()
@@ -179,7 +179,7 @@ class HandoverTest {
         @Override
         public void channelActive(ChannelHandlerContext context) {
             context.pipeline().remove(this);
-            relay.adopt(
+            relay.takeOver(
                     new Handover(
                             context.channel(),
                             "me@laptop",

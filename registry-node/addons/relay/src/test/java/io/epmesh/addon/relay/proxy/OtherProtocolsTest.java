@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that a cable does not carry other protocols to a registered port. Each test runs with one
-/// relay, and with two relays and a tunnel.
+/// relay, and with two relays and a trunk.
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
 class OtherProtocolsTest {
@@ -53,19 +53,17 @@ class OtherProtocolsTest {
     void join() throws Exception {
         service = Nodes.listening();
         Target.Direct near = new Target.Direct(List.of(address(service)));
-        TunnelSettings tunnel =
-                new TunnelSettings(
+        TrunkSettings trunk =
+                new TrunkSettings(
                         new InetSocketAddress(LOOPBACK, 0),
                         Optional::empty,
                         (_, _) -> Optional.of(near));
         here = Relays.start(new ManualIoThread(), Optional.empty(), RelayLimits.DEFAULTS, keeper);
         there =
                 Relays.start(
-                        new ManualIoThread(), Optional.of(tunnel), RelayLimits.DEFAULTS, keeper);
+                        new ManualIoThread(), Optional.of(trunk), RelayLimits.DEFAULTS, keeper);
         Target destination =
-                isInOtherNamespace
-                        ? new Target.Tunnelled(there.tunnelAddress().orElseThrow())
-                        : near;
+                isInOtherNamespace ? new Target.ViaTrunk(there.trunkAddress().orElseThrow()) : near;
         ListenerSpec spec =
                 new ListenerSpec(
                         LOOPBACK,
@@ -146,9 +144,9 @@ class OtherProtocolsTest {
     }
 
     @Test
-    void resetTunnels_endsOnlyTunnels() throws Exception {
+    void resetTrunks_endsOnlyTrunks() throws Exception {
         Nodes.shakeHands(source, target);
-        here.resetTunnels(Set.of(LOOPBACK));
+        here.resetTrunks(Set.of(LOOPBACK));
         assertThat(get(here.cables())).hasSize(isInOtherNamespace ? 0 : 1);
     }
 

@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
-/// Two relays, and a node that the first reaches directly or through the tunnel of the second.
-/// Owned by the test's thread.
+/// Two relays, and a node that the first reaches directly or through the trunk of the second. Owned
+/// by the test's thread.
 final class Relays implements AutoCloseable {
     /// The two sockets of a cable that has passed the handshake check.
     record Ends(Socket source, Socket target) {}
@@ -35,51 +35,45 @@ final class Relays implements AutoCloseable {
     private final Target.Direct near = new Target.Direct(List.of(Nodes.address(node)));
     private final List<Socket> sockets = new ArrayList<>();
 
-    Relays(Optional<TunnelSettings.Tls> key, RelayLimits limits, Gatekeeper keeper)
+    Relays(Optional<TrunkSettings.Tls> key, RelayLimits limits, Gatekeeper keeper)
             throws IOException {
-        TunnelSettings tunnel =
-                new TunnelSettings(
+        TrunkSettings trunk =
+                new TrunkSettings(
                         new InetSocketAddress(LOOPBACK, 0), () -> key, (_, _) -> Optional.of(near));
-        here = startWithoutTunnel(hereLoop, key, limits, keeper);
-        there = start(thereLoop, Optional.of(tunnel), limits, keeper);
+        here = startWithoutTrunk(hereLoop, key, limits, keeper);
+        there = start(thereLoop, Optional.of(trunk), limits, keeper);
     }
 
     /// Starts a relay whose deadlines pass only when the test advances its loop.
     static Relay start(
             ManualIoThread loop,
-            Optional<TunnelSettings> tunnel,
+            Optional<TrunkSettings> trunk,
             RelayLimits limits,
             Gatekeeper keeper)
             throws IOException {
         return new Relay(
-                loop,
-                tunnel,
-                tlsOf(tunnel),
-                TunnelVersions.OURS,
-                limits,
-                SourceFinder.NONE,
-                keeper);
+                loop, trunk, tlsOf(trunk), TrunkVersions.OURS, limits, SourceFinder.NONE, keeper);
     }
 
     /// Starts a relay with the default limits and a stopped clock, so that no timeout expires.
-    static Relay start(Optional<TunnelSettings> tunnel, SourceFinder sources) throws IOException {
+    static Relay start(Optional<TrunkSettings> trunk, SourceFinder sources) throws IOException {
         return new Relay(
                 new ManualIoThread(),
-                tunnel,
-                tlsOf(tunnel),
-                TunnelVersions.OURS,
+                trunk,
+                tlsOf(trunk),
+                TrunkVersions.OURS,
                 RelayLimits.DEFAULTS,
                 sources,
                 Nodes.ANY_TLS);
     }
 
-    private static Supplier<Optional<TunnelSettings.Tls>> tlsOf(Optional<TunnelSettings> tunnel) {
-        return () -> tunnel.flatMap(settings -> settings.tls().get());
+    private static Supplier<Optional<TrunkSettings.Tls>> tlsOf(Optional<TrunkSettings> trunk) {
+        return () -> trunk.flatMap(settings -> settings.tls().get());
     }
 
-    static Relay startWithoutTunnel(
+    static Relay startWithoutTrunk(
             ManualIoThread loop,
-            Optional<TunnelSettings.Tls> key,
+            Optional<TrunkSettings.Tls> key,
             RelayLimits limits,
             Gatekeeper keeper)
             throws IOException {
@@ -87,7 +81,7 @@ final class Relays implements AutoCloseable {
                 loop,
                 Optional.empty(),
                 () -> key,
-                TunnelVersions.OURS,
+                TrunkVersions.OURS,
                 limits,
                 SourceFinder.NONE,
                 keeper);
@@ -109,7 +103,7 @@ final class Relays implements AutoCloseable {
         Target destination =
                 span == Policy.Span.WHOLE
                         ? near
-                        : new Target.Tunnelled(there.tunnelAddress().orElseThrow());
+                        : new Target.ViaTrunk(there.trunkAddress().orElseThrow());
         ListenerSpec spec =
                 new ListenerSpec(
                         LOOPBACK,

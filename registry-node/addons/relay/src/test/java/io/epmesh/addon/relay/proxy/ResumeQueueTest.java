@@ -95,14 +95,14 @@ class ResumeQueueTest {
         CompletableFuture<Boolean> sent = new CompletableFuture<>();
         queue.add(
                 new InetSocketAddress(Nodes.LOOPBACK, port),
-                new TunnelRequest.Join(source, "target", ConnectMode.RESUME_STREAM),
+                new TrunkRequest.Join(source, "target", ConnectMode.RESUME_STREAM),
                 new ResumeQueue.Attempt(
                         () -> {
                             events.add("called " + source + number);
                             connecting.add(sent);
                             CompletableFuture<RoundTrip> connected = new CompletableFuture<>();
                             tcpHandshakes.add(connected);
-                            return new TunnelClient.Progress(connected, sent);
+                            return new TrunkClient.Progress(connected, sent);
                         },
                         () -> events.add("refused " + source + number)));
     }

@@ -53,8 +53,8 @@ class SourceReaderTest {
     /// undecodable.
     @Test
     void greeting_nameTooLong_yieldsNoName() {
-        check(Nodes.greeting("a@" + "h".repeat(TunnelCodec.MAX_NAME_BYTES - 1)), "nobody");
-        String longest = "a@" + "h".repeat(TunnelCodec.MAX_NAME_BYTES - 2);
+        check(Nodes.greeting("a@" + "h".repeat(TrunkCodec.MAX_NAME_BYTES - 1)), "nobody");
+        String longest = "a@" + "h".repeat(TrunkCodec.MAX_NAME_BYTES - 2);
         check(Nodes.greeting(longest), longest);
     }
 

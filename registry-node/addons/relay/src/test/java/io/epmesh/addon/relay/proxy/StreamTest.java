@@ -46,7 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests what the two clients of a stream learn from one relay, and from two with a tunnel.
+/// Tests what the two clients of a stream learn from one relay, and from two with a trunk.
 @ParameterizedClass
 @EnumSource(Policy.Span.class)
 class StreamTest {
@@ -70,12 +70,12 @@ class StreamTest {
                 new Target.Direct(
                         List.of(Nodes.address(distribution)),
                         Optional.of(new StreamPort(Nodes.address(streams), TICKET)));
-        TunnelSettings tunnel =
-                new TunnelSettings(
+        TrunkSettings trunk =
+                new TrunkSettings(
                         new InetSocketAddress(Nodes.LOOPBACK, 0),
                         Optional::empty,
                         (_, _) -> Optional.of(node));
-        last = Relays.start(lastLoop, Optional.of(tunnel), RelayLimits.DEFAULTS, Nodes.ANY_TLS);
+        last = Relays.start(lastLoop, Optional.of(trunk), RelayLimits.DEFAULTS, Nodes.ANY_TLS);
         first =
                 span == Policy.Span.WHOLE
                         ? last
@@ -83,7 +83,7 @@ class StreamTest {
         destination =
                 span == Policy.Span.WHOLE
                         ? node
-                        : new Target.Tunnelled(last.tunnelAddress().orElseThrow());
+                        : new Target.ViaTrunk(last.trunkAddress().orElseThrow());
     }
 
     @AfterEach
@@ -121,7 +121,7 @@ class StreamTest {
     @Test
     void nodeCloses_theOtherGetsItsDataAndThenTheNotice() throws Exception {
         Relays.Ends ends = stream();
-        assertThat(get(first.cablesOf(last.tunnelAddress().orElseThrow())).orElseThrow().cables())
+        assertThat(get(first.cablesOf(last.trunkAddress().orElseThrow())).orElseThrow().cables())
                 .singleElement()
                 .matches(CableView::resumable);
 
@@ -250,7 +250,7 @@ class StreamTest {
 
     @Test
     void resume_followsTheRulesOfTheOtherRelay() throws Exception {
-        destination = new Target.Tunnelled(last.tunnelAddress().orElseThrow());
+        destination = new Target.ViaTrunk(last.trunkAddress().orElseThrow());
         try (Relay other = Relays.start(Optional.empty(), SourceFinder.NONE)) {
             applyPolicy(last, new Treatment(Effect.open(), Effect.stall()));
             assertThat(read(connect(other, ConnectMode.RESUME_STREAM), 100))
@@ -264,10 +264,10 @@ class StreamTest {
     @Test
     @Tag("integration")
     void resume_manyAtASlowRelay_beginsOnlyAFewHandshakes(@TempDir Path keys) throws Exception {
-        Optional<TunnelSettings.Tls> tls = Optional.of(TunnelKeys.make(keys, "mesh"));
-        destination = new Target.Tunnelled(Nodes.address(distribution));
+        Optional<TrunkSettings.Tls> tls = Optional.of(TrunkKeys.make(keys, "mesh"));
+        destination = new Target.ViaTrunk(Nodes.address(distribution));
         try (Relay other =
-                Relays.startWithoutTunnel(
+                Relays.startWithoutTrunk(
                         new ManualIoThread(), tls, RelayLimits.DEFAULTS, Nodes.ANY_TLS)) {
             for (int i = 0; i < 20; i++) {
                 connect(other, ConnectMode.RESUME_STREAM);
@@ -283,12 +283,12 @@ class StreamTest {
     @ParameterizedTest
     @EnumSource(names = {"OPEN_STREAM", "RESUME_STREAM"})
     void join_onASlowLink_waitsLongerAndTellsTheClient(ConnectMode mode) throws Exception {
-        destination = new Target.Tunnelled(Nodes.address(distribution));
+        destination = new Target.ViaTrunk(Nodes.address(distribution));
         ManualIoThread loop = new ManualIoThread();
         RoundTrip link = new RoundTrip(Duration.ofSeconds(2).toNanos());
         RelayLimits limits = RelayLimits.DEFAULTS.following(_ -> link);
         try (Relay relay =
-                Relays.startWithoutTunnel(loop, Optional.empty(), limits, Nodes.ANY_TLS)) {
+                Relays.startWithoutTrunk(loop, Optional.empty(), limits, Nodes.ANY_TLS)) {
             Socket source = connect(relay, mode);
             assertThat(read(accept(distribution), 2)).isEqualTo("er");
 
@@ -322,7 +322,7 @@ class StreamTest {
             assertThat(read(source, 6)).isEqualTo("JOINED");
         }
 
-        assertThat(get(first.cablesOf(last.tunnelAddress().orElseThrow())).orElseThrow().cables())
+        assertThat(get(first.cablesOf(last.trunkAddress().orElseThrow())).orElseThrow().cables())
                 .map(CableView::notResumableReason)
                 .containsExactly(
                         NotResumableReason.TARGET_DECLINED,
@@ -387,7 +387,7 @@ class StreamTest {
                     @Override
                     public void channelActive(ChannelHandlerContext context) {
                         context.pipeline().remove(this);
-                        relay.adopt(
+                        relay.takeOver(
                                 new Handover(
                                         context.channel(),
                                         "a@h1",

@@ -1,0 +1,19 @@
+package io.epmesh.addon.relay.proxy;
+
+import io.netty.handler.ssl.SslContext;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// How relays reach each other.
+///
+/// @param listenOn address of the trunk port, port 0..65535; 0 takes a free one
+/// @param tls for new connections; clear text if empty
+public record TrunkSettings(
+        InetSocketAddress listenOn, Supplier<Optional<Tls>> tls, Targets targets) {
+    /// TLS with mutual authentication.
+    ///
+    /// @param server for connections that others open
+    /// @param client for connections that this relay opens
+    public record Tls(SslContext server, SslContext client) {}
+}
