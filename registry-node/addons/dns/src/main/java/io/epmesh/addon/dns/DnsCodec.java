@@ -31,9 +31,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /// Netty's codec reads the names and records. They are written here, because its encoder repeats
 /// the name in each record, and 1,000 SRV records would not fit into a message.
 ///
-/// dnsjava 3.7.1 was tried for reading and writing, and a peer answered 14 % fewer queries per
-/// second of processor time (10 to 20 % in seven alternating pairs of runs on a busy machine). In
-/// each run, dnsperf sent 200,000 queries, 32 at a time, for ten names with one address each.
+/// With dnsjava, a peer needs more processor time for each query.
 final class DnsCodec {
     /// A question has at most 259 bytes; the rest is room for options of EDNS.
     static final int MAX_QUERY_BYTES = 1_024;
