@@ -64,15 +64,15 @@ stop() ->
 %% Opens a connection to an epmd, as erl_epmd does.
 -spec open() -> {ok, gen_tcp:socket()} | {error, inet:posix()}.
 open() ->
-    erl_epmd:open().
+    open({127, 0, 0, 1}).
 
 -spec open(inet:ip_address()) -> {ok, gen_tcp:socket()} | {error, inet:posix()}.
 open(Address) ->
-    erl_epmd:open(Address).
+    open(Address, infinity).
 
 -spec open(inet:ip_address(), timeout()) -> {ok, gen_tcp:socket()} | {error, inet:posix()}.
 open(Address, Timeout) ->
-    erl_epmd:open(Address, Timeout).
+    gen_tcp:connect(Address, epmesh_connector:epmd_port(), [], Timeout).
 
 -spec register_node(name(), inet:port_number()) -> {ok, integer()} | {error, term()}.
 register_node(Name, Port) ->

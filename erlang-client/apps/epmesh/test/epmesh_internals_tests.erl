@@ -4,9 +4,12 @@
 -include_lib("eunit/include/eunit.hrl").
 -include("epmesh_test.hrl").
 
-tcpModule_namesItsFamily_test() ->
-    ?assertEqual(inet, (inet_db:tcp_module()):family()),
-    ?assertEqual(inet6, inet6_tcp:family()).
+inetrc_withTheModuleForIpv6_showsIt_test() ->
+    ?assertNot(lists:member({tcp, inet6_tcp}, inet:get_rc())),
+    ok = inet_db:set_tcp_module(inet6_tcp),
+    Settings = inet:get_rc(),
+    ok = inet_db:set_tcp_module(inet_tcp),
+    ?assert(lists:member({tcp, inet6_tcp}, Settings)).
 
 setupTimer_getsTheSameMessageAsFromOtp_test() ->
     Timer = dist_util:start_timer(?HANG),
@@ -27,7 +30,7 @@ setupTimer_getsTheSameMessageAsFromOtp_test() ->
     ?assertEqual(Expected, Next()),
     dist_util:cancel_timer(Timer).
 
-erlEpmd_exportsEachOpenThatWeForward_test() ->
+open_hasOnlyAritiesOfErlEpmd_test() ->
     Opens = fun(Module) -> lists:sort([N || {open, N} <- Module:module_info(exports)]) end,
     ?assertEqual([0, 1, 2], Opens(epmesh_epmd)),
     ?assertEqual([], Opens(epmesh_epmd) -- Opens(erl_epmd)).

@@ -62,7 +62,10 @@ connect_in_other_family(Name, Port, Options, Timeout, Reason, ResolveMs) ->
 
 %% gen_tcp resolves names to IPv6 addresses if the inetrc has {tcp, inet6_tcp}.
 family() ->
-    (inet_db:tcp_module()):family().
+    case lists:member({tcp, inet6_tcp}, inet:get_rc()) of
+        true -> inet6;
+        false -> inet
+    end.
 
 connect_first([Address | Others], Port, Options, Timeout) ->
     case gen_tcp:connect(Address, Port, Options, Timeout) of

@@ -2,7 +2,9 @@
 -module(epmesh_this_host).
 
 -export([is_own_host/1, is_own_name/1, is_own_address/1, addresses/0, in_hosts_file/1, random/0]).
--export([is_loopback/1]).
+-export([is_loopback/1, first_bytes/2]).
+
+-include_lib("kernel/include/file.hrl").
 
 %% Whether the system itself has this host name or address.
 -spec is_own_host(binary()) -> boolean().
@@ -47,23 +49,36 @@ in_hosts_file(Host) ->
         nomatch -> []
     end.
 
-%% Uses prim_file, because distribution starts before the file server. As for the system's
+%% Files are opened raw, because distribution starts before the file server. As for the system's
 %% resolver, a file that cannot be read has no names.
 hosts_file() ->
-    case prim_file:read_file("/etc/hosts") of
-        {ok, Text} -> Text;
+    case file:read_file_info("/etc/hosts", [raw, {time, posix}]) of
+        {ok, #file_info{size = Size}} -> first_bytes("/etc/hosts", Size);
         {error, _} -> <<>>
     end.
 
-%% Returns 16 secure random bytes. Uses prim_file, because the file server may not be running yet.
+%% The start of a file, which is empty if the file cannot be read.
+-spec first_bytes(file:filename(), non_neg_integer()) -> binary().
+first_bytes(Path, Count) ->
+    case file:open(Path, [raw, read, binary]) of
+        {ok, File} ->
+            Read = file:read(File, Count),
+            ok = file:close(File),
+            case Read of
+                {ok, <<Bytes/binary>>} -> Bytes;
+                _EofOrError -> <<>>
+            end;
+        {error, _} ->
+            <<>>
+    end.
+
+%% Returns 16 secure random bytes.
 -spec random() -> {ok, binary()} | error.
 random() ->
-    case prim_file:open("/dev/urandom", [read, binary]) of
-        {ok, File} ->
-            {ok, <<_:128>> = Bytes} = prim_file:read(File, 16),
-            ok = prim_file:close(File),
+    case first_bytes("/dev/urandom", 16) of
+        <<_:128>> = Bytes ->
             {ok, Bytes};
-        {error, _} ->
+        _NoDevice ->
             case code:ensure_loaded(crypto) of
                 {module, Crypto} -> {ok, Crypto:strong_rand_bytes(16)};
                 {error, _} -> error

@@ -135,7 +135,7 @@ query([Method | Others], Name, Family, Failure) ->
 %% The peer's hosts file only repeats what the mesh says.
 by_method(file, Name, Family) ->
     IsInInetrc = fun() ->
-        lists:member(Name, [It || {host, _, Names} <- inet_db:get_rc(), It <- Names])
+        lists:member(Name, [It || {host, _, Names} <- inet:get_rc(), It <- Names])
     end,
     case is_of_peer(inet_db:res_option(hosts_file)) andalso not IsInInetrc() of
         true -> {error, nxdomain};
@@ -148,14 +148,7 @@ by_method(string, _Name, _Family) ->
 by_method(_Native, Name, Family) ->
     inet_gethost_native:gethostbyname(Name, Family).
 
-%% Uses prim_file, because distribution starts before the file server.
 is_of_peer(HostsFile) ->
     Header = <<"# Hosts of the mesh">>,
-    case is_list(HostsFile) andalso prim_file:open(HostsFile, [read, binary]) of
-        {ok, File} ->
-            Start = prim_file:read(File, byte_size(Header)),
-            ok = prim_file:close(File),
-            Start =:= {ok, Header};
-        _NoFile ->
-            false
-    end.
+    is_list(HostsFile) andalso
+        epmesh_this_host:first_bytes(HostsFile, byte_size(Header)) =:= Header.

@@ -63,7 +63,7 @@ look_up_at({Host, Port}, Name) ->
         {error, _} -> unknown
     end.
 
-%% PORT_PLEASE2_REQ and PORT2_RESP, docs/internals/epmd-protocol.md.
+%% PORT_PLEASE2_REQ and PORT2_RESP, as in the peer's RequestCodec and ResponseCodec.
 look_up(Socket, Name) ->
     _ = gen_tcp:send(Socket, <<(byte_size(Name) + 1):16, $z, Name/binary>>),
     Reply = gen_tcp:recv(Socket, 5, ms(plain_answer)),

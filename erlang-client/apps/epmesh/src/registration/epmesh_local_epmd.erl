@@ -1,5 +1,5 @@
 %% An epmd inside a node, for a container that runs none (-start_epmd false). It serves only that
-%% container. The bytes are in docs/internals/epmd-protocol.md.
+%% container. The peer's RequestCodec and ResponseCodec describe the bytes.
 %%
 %% Loopback is not enough: erl_call and RabbitMQ ask at the address of the container's host name.
 %% So it listens at the container's addresses too, but only for callers from the same address. On

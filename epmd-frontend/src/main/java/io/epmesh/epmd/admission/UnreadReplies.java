@@ -2,7 +2,6 @@ package io.epmesh.epmd.admission;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelOutboundBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -29,15 +28,15 @@ public final class UnreadReplies {
         this.counters = counters;
     }
 
-    /// Counts the unsent bytes of a connection's final reply until the connection closes. If the
-    /// total exceeds the limit, closes the connections that have waited longest.
-    public void add(Channel channel) {
-        ChannelOutboundBuffer left = channel.unsafe().outboundBuffer();
-        if (left == null || left.totalPendingWriteBytes() == 0) {
+    /// Counts a connection's final reply, unless it has been sent at once, until the connection
+    /// closes. If the total exceeds the limit, closes the connections that have waited longest.
+    public void add(ChannelFuture written, long size) {
+        if (written.isDone()) {
             return;
         }
-        waiting.put(channel, left.totalPendingWriteBytes());
-        bytes += left.totalPendingWriteBytes();
+        Channel channel = written.channel();
+        waiting.put(channel, size);
+        bytes += size;
         channel.closeFuture().addListener(_ -> remove(channel));
         while (bytes > max && waiting.size() > 1) {
             Channel longest = waiting.keySet().iterator().next();

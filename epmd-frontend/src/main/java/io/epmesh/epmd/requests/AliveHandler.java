@@ -102,7 +102,8 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
         ChannelHandlerContext own = request.pipeline().context(this);
         if (own != null) {
             int highestVersion = alive.info().highestVersion();
-            FinalReply.send(own, Alive2Result.refused(highestVersion), counters);
+            ByteBuf refusal = FinalReply.encode(own, Alive2Result.refused(highestVersion));
+            var _ = FinalReply.send(own, refusal, counters);
         }
     }
 

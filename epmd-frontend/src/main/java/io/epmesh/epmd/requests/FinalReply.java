@@ -27,23 +27,22 @@ final class FinalReply extends ChannelInboundHandlerAdapter implements ChannelFu
 
     private FinalReply() {}
 
-    /// Sends the response and then closes the connection. Replaces the caller's handler and removes
-    /// the frame decoder.
-    static void send(
-            ChannelHandlerContext caller, EpmdResponse response, RequestCounters counters) {
-        ByteBuf bytes = caller.alloc().ioBuffer();
-        ResponseCodec.encode(response, bytes);
-        send(caller, bytes, counters);
-    }
-
-    /// Sends a response that is already encoded, and then closes the connection.
-    static void send(ChannelHandlerContext caller, ByteBuf bytes, RequestCounters counters) {
+    /// Sends the encoded response and then closes the connection. Replaces the caller's handler and
+    /// removes the frame decoder.
+    static ChannelFuture send(
+            ChannelHandlerContext caller, ByteBuf bytes, RequestCounters counters) {
         FinalReply reply = new FinalReply();
         Channel channel = caller.channel();
         channel.pipeline().replace(caller.handler(), null, reply);
         Pipelines.removeFrameDecoder(channel.pipeline());
         counters.count(RequestCounters.Event.REPLY);
-        channel.writeAndFlush(bytes).addListener(reply);
+        return channel.writeAndFlush(bytes).addListener(reply);
+    }
+
+    static ByteBuf encode(ChannelHandlerContext caller, EpmdResponse response) {
+        ByteBuf bytes = caller.alloc().ioBuffer();
+        ResponseCodec.encode(response, bytes);
+        return bytes;
     }
 
     @Override

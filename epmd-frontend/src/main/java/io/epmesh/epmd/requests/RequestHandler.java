@@ -211,8 +211,7 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
         } else if (others.isPresent()) {
             reply(ctx, new NamesListing(local.getPort(), others.get()));
         } else {
-            FinalReply.send(ctx, names.at(local.getPort()), counters);
-            unread.add(ctx.channel());
+            reply(ctx, names.at(local.getPort()));
         }
     }
 
@@ -241,8 +240,12 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void reply(ChannelHandlerContext ctx, EpmdResponse response) {
-        FinalReply.send(ctx, response, counters);
-        unread.add(ctx.channel());
+        reply(ctx, FinalReply.encode(ctx, response));
+    }
+
+    private void reply(ChannelHandlerContext ctx, ByteBuf bytes) {
+        int size = bytes.readableBytes();
+        unread.add(FinalReply.send(ctx, bytes, counters), size);
     }
 
     private static void close(ChannelHandlerContext ctx) {

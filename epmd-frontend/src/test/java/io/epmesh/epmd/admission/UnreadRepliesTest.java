@@ -3,39 +3,32 @@ package io.epmesh.epmd.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.Test;
 
 class UnreadRepliesTest {
-    /// The bytes that Netty adds to its count of pending bytes for each buffer.
-    private static final int OVERHEAD = 96;
-
     private final RequestCounters counters = new RequestCounters();
-    private final UnreadReplies unread = new UnreadReplies(3_000, counters);
+    private final UnreadReplies unread = new UnreadReplies(2_999, counters);
 
-    /// A channel whose client has read none of the given number of bytes.
-    private static EmbeddedChannel waiting(int bytes) {
+    /// Adds a channel whose client has read none of the given number of bytes.
+    private EmbeddedChannel addWaiting(int bytes) {
         EmbeddedChannel channel = new EmbeddedChannel();
-        ChannelFuture _ = channel.write(Unpooled.buffer().writeZero(bytes));
+        unread.add(channel.write(Unpooled.buffer().writeZero(bytes)), bytes);
         return channel;
     }
 
     @Test
     void add_overTheLimit_closesOldestConnection() {
-        EmbeddedChannel first = waiting(1_000);
-        EmbeddedChannel second = waiting(1_000);
-        EmbeddedChannel third = waiting(1_000);
-        unread.add(first);
-        unread.add(second);
-        assertThat(unread.bytes()).isEqualTo(2_000 + 2 * OVERHEAD);
+        EmbeddedChannel first = addWaiting(1_000);
+        EmbeddedChannel second = addWaiting(1_000);
+        assertThat(unread.bytes()).isEqualTo(2_000);
 
-        unread.add(third);
+        EmbeddedChannel third = addWaiting(1_000);
 
         assertThat(first.isOpen()).isFalse();
         assertThat(second.isOpen()).isTrue();
         assertThat(third.isOpen()).isTrue();
-        assertThat(unread.bytes()).isEqualTo(2_000 + 2 * OVERHEAD);
+        assertThat(unread.bytes()).isEqualTo(2_000);
         assertThat(counters.statistics().turnedAway()).isEqualTo(1);
         second.close().syncUninterruptibly();
         third.close().syncUninterruptibly();
@@ -44,8 +37,7 @@ class UnreadRepliesTest {
 
     @Test
     void add_singleOversizedReply_isKept() {
-        EmbeddedChannel only = waiting(10_000);
-        unread.add(only);
+        EmbeddedChannel only = addWaiting(10_000);
         assertThat(only.isOpen()).isTrue();
         only.close().syncUninterruptibly();
     }
@@ -53,10 +45,10 @@ class UnreadRepliesTest {
     @Test
     void add_replyFullySent_countsNoBytes() {
         EmbeddedChannel channel = new EmbeddedChannel();
-        unread.add(channel);
+        unread.add(channel.writeAndFlush(Unpooled.EMPTY_BUFFER), 1_000);
         assertThat(unread.bytes()).isZero();
         channel.close().syncUninterruptibly();
-        unread.add(channel);
+        unread.add(channel.writeAndFlush(Unpooled.EMPTY_BUFFER), 1_000);
         assertThat(unread.bytes()).isZero();
     }
 }

@@ -35,6 +35,9 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     private final HeldRequests held;
     private final Runnable release;
 
+    /// The bytes that have arrived after the last decoded request.
+    private int undecoded;
+
     /// Requests without a complete answer.
     private int inFlight;
 
@@ -62,6 +65,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        undecoded = in.readableBytes();
         if (ended) {
             in.skipBytes(in.readableBytes());
             return;
@@ -80,6 +84,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         }
         in.skipBytes(Frame.LENGTH_BYTES);
         Frame frame = Frame.decode(in.readSlice(length).nioBuffer());
+        undecoded = in.readableBytes();
         decodingRequest = frame.request();
         requests++;
         Optional<Handlers.Entry<?, ?>> entry = handlers.find(frame.type());
@@ -149,7 +154,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     }
 
     boolean hasOnlyOneRequest() {
-        return requests == 1 && !internalBuffer().isReadable();
+        return requests == 1 && undecoded == 0;
     }
 
     /// See [SessionReply#detach].

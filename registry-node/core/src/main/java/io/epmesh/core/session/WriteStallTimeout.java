@@ -4,8 +4,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelProgressiveFuture;
+import io.netty.channel.ChannelProgressiveFutureListener;
+import io.netty.channel.ChannelProgressivePromise;
 import io.netty.channel.ChannelPromise;
+import io.netty.util.concurrent.PromiseNotifier;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +25,7 @@ public final class WriteStallTimeout extends ChannelDuplexHandler {
     /// When the client last read something, by the loop's clock.
     private long lastProgressAt;
 
-    /// Bytes of the current write that had been sent at [#lastProgressAt].
-    private long progress;
+    private int pendingWrites;
 
     private @Nullable ScheduledFuture<?> timer;
 
@@ -31,8 +33,24 @@ public final class WriteStallTimeout extends ChannelDuplexHandler {
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-        ChannelFuture _ =
-                ctx.write(message, promise.unvoid()).addListener(_ -> lastProgressAt = now(ctx));
+        ChannelProgressivePromise written = ctx.newProgressivePromise();
+        pendingWrites++;
+        written.addListener(
+                new ChannelProgressiveFutureListener() {
+                    @Override
+                    public void operationProgressed(
+                            ChannelProgressiveFuture write, long sent, long all) {
+                        lastProgressAt = now(ctx);
+                    }
+
+                    @Override
+                    public void operationComplete(ChannelProgressiveFuture write) {
+                        pendingWrites--;
+                        lastProgressAt = now(ctx);
+                    }
+                });
+        written.addListener(new PromiseNotifier<>(false, promise.unvoid()));
+        ChannelFuture _ = ctx.write(message, written);
     }
 
     @Override
@@ -70,11 +88,6 @@ public final class WriteStallTimeout extends ChannelDuplexHandler {
         if (!hasPendingWrites(ctx.channel())) {
             return;
         }
-        ChannelOutboundBuffer out = ctx.channel().unsafe().outboundBuffer();
-        if (out != null && out.currentProgress() != progress) {
-            progress = out.currentProgress();
-            lastProgressAt = now(ctx);
-        }
         long left = lastProgressAt + NANOS - now(ctx);
         if (left > 0) {
             scheduleCheck(ctx, left);
@@ -83,11 +96,8 @@ public final class WriteStallTimeout extends ChannelDuplexHandler {
         }
     }
 
-    private static boolean hasPendingWrites(Channel channel) {
-        ChannelOutboundBuffer out = channel.unsafe().outboundBuffer();
-        return channel.isActive()
-                && out != null
-                && (out.totalPendingWriteBytes() > 0 || !channel.isWritable());
+    private boolean hasPendingWrites(Channel channel) {
+        return channel.isActive() && (pendingWrites > 0 || !channel.isWritable());
     }
 
     private static long now(ChannelHandlerContext ctx) {
