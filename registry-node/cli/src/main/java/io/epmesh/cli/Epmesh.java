@@ -91,30 +91,17 @@ public final class Epmesh {
     /// Runs one command and exits with its exit code.
     public static void main(String[] arguments) {
         System.setProperty("java.util.logging.manager", PeerLogManager.class.getName());
-        System.exit(run(Daemon::run, arguments));
-    }
-
-    /// Runs one command.
-    ///
-    /// @param starter runs a peer for the command `start`
-    /// @return the [ExitCode]
-    public static int run(Starter starter, String... arguments) {
-        return run(Timing.REAL, starter, arguments);
-    }
-
-    /// Runs one command with the given timeouts, and returns its exit code.
-    public static int run(Timing timing, Starter starter, String... arguments) {
         Terminal terminal =
-                new Terminal(utf8(System.out), utf8(System.err), System.getenv(), timing);
+                new Terminal(utf8(System.out), utf8(System.err), System.getenv(), Timing.REAL);
         boolean printsToFile = printsToFile(); // before a command can close the output
-        int exitCode = run(terminal, starter, arguments);
+        int exitCode = run(terminal, Daemon::run, arguments);
         if (printsToFile && terminal.out().checkError()) {
             terminal.error(
                     "cannot write to standard output, so the output is incomplete. Is the disk"
                             + " full?");
-            return exitCode == ExitCode.OK ? ExitCode.NO : exitCode;
+            exitCode = exitCode == ExitCode.OK ? ExitCode.NO : exitCode;
         }
-        return exitCode;
+        System.exit(exitCode);
     }
 
     /// Whether standard output is a file, which unlike a pipe has a position. A failed write to a
@@ -128,6 +115,8 @@ public final class Epmesh {
     }
 
     /// Runs one command with the given output streams and environment, and returns its exit code.
+    ///
+    /// @param starter runs a peer for the command `start`
     public static int run(Terminal terminal, Starter starter, String... arguments) {
         try {
             return new Epmesh(terminal, starter).run(List.of(arguments));
