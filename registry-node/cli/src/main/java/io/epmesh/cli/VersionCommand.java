@@ -11,7 +11,6 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +24,7 @@ record VersionCommand(PeerOptions peer) implements Command {
     }
 
     @Override
-    public int run() throws IOException, ConfigurationException {
+    public int run() throws ConfigurationException {
         Map<String, String> versions = new LinkedHashMap<>();
         versions.put("version", SoftwareVersion.text());
         Optional<Welcome> welcome = welcome();
@@ -40,7 +39,7 @@ record VersionCommand(PeerOptions peer) implements Command {
         table.row("epmesh", SoftwareVersion.text(), "", "");
         welcome.ifPresent(w -> table.row("peer", w.software(), w.peer(), w.mesh()));
         table.row("java", java, "", "");
-        peer.output().print(table, out -> MeshJson.texts(out, versions));
+        peer.output().table(table, out -> MeshJson.texts(out, versions));
         return ExitCode.OK;
     }
 

@@ -10,7 +10,6 @@ import io.epmesh.cli.terminal.Table;
 import io.epmesh.names.ClusterState;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,7 +36,7 @@ public final class ClusterCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         return peer.sessions()
                 .query(client -> {
                     List<NodeEntry> nodes = client.list(NameCalls.CLUSTER, pattern);
@@ -50,7 +49,7 @@ public final class ClusterCommand implements Command {
                                 state.cause(),
                                 state.lacksText());
                     }
-                    peer.output().print(table, out -> MeshJson.names(out, nodes));
+                    peer.output().table(table, out -> MeshJson.names(out, nodes));
                     if (nodes.isEmpty()) {
                         peer.terminal()
                                 .error(

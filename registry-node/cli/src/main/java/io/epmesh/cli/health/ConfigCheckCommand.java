@@ -10,7 +10,6 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,7 +51,7 @@ public final class ConfigCheckCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException, InterruptedException {
+    public int run() throws InterruptedException {
         ConfigCheck.Result result = new ConfigCheck(peer.terminal(), rehearser, config).start();
         List<String> errors = sentences(result, it -> !it.isWarning());
         List<String> warnings = sentences(result, Obstacle::isWarning);

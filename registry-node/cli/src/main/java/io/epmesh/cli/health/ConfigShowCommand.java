@@ -7,7 +7,6 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
-import java.io.IOException;
 import java.util.List;
 
 /// The command `config show`.
@@ -19,13 +18,13 @@ public record ConfigShowCommand(PeerOptions peer) implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         return peer.sessions()
                 .query(client -> {
                     List<Setting> settings = client.settings();
                     Table table = new Table("KEY", "VALUE", "ORIGIN");
                     settings.forEach(s -> table.row(s.key(), s.value(), s.origin()));
-                    peer.output().print(table, out -> MeshJson.settings(out, settings));
+                    peer.output().table(table, out -> MeshJson.settings(out, settings));
                     return ExitCode.OK;
                 });
     }

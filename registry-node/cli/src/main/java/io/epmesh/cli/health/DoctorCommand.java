@@ -31,7 +31,6 @@ import io.epmesh.doctor.report.Report;
 import io.epmesh.epmd.handshake.Cookie;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -70,13 +69,10 @@ public final class DoctorCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException, InterruptedException {
+    public int run() throws InterruptedException {
         Report report = report();
         List<CheckResult> results = report.results();
-        switch (peer.format) {
-            case JSON -> peer.output().json(out -> CheckResultJson.write(out, results));
-            case TABLE -> print(report);
-        }
+        peer.output().print(() -> print(report), out -> CheckResultJson.write(out, results));
         return results.stream().allMatch(CheckResult::isOk) ? ExitCode.OK : ExitCode.NO;
     }
 

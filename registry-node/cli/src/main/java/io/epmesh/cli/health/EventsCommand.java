@@ -8,8 +8,6 @@ import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
 import io.epmesh.cli.terminal.Terms;
 import io.epmesh.names.events.Event;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -36,7 +34,7 @@ public final class EventsCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         return peer.sessions()
                 .query(client -> {
                     if (follow) {
@@ -52,16 +50,12 @@ public final class EventsCommand implements Command {
     ///
     /// @return false if writing has failed, for example because the pipe was closed
     private boolean print(List<Event> events) {
-        try {
-            for (Event event : events) {
-                peer.output().line(event.at() + " " + event, out -> EventJson.write(out, event));
-                if (peer.format == Format.TABLE && kindsSeen.add(event.kind())) {
-                    Terms.explain(Stream.of(event.kind()), peer.terminal());
-                }
+        for (Event event : events) {
+            peer.output().line(event.at() + " " + event, out -> EventJson.write(out, event));
+            if (peer.format == Format.TABLE && kindsSeen.add(event.kind())) {
+                Terms.explain(Stream.of(event.kind()), peer.terminal());
             }
-            return !peer.terminal().out().checkError();
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to the terminal", e);
         }
+        return !peer.terminal().out().checkError();
     }
 }

@@ -9,7 +9,6 @@ import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.PeerEntry;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +27,7 @@ public record PeersCommand(PeerOptions peer) implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         return peer.sessions()
                 .query(client -> {
                     List<PeerEntry> peers = client.peers();
@@ -62,7 +61,7 @@ public record PeersCommand(PeerOptions peer) implements Command {
                                 keyDifferences.isPresent() ? String.join(",", entry.keys()) : "",
                                 entry.self() ? "(this peer)" : "");
                     }
-                    peer.output().print(table, out -> MeshJson.peers(out, peers));
+                    peer.output().table(table, out -> MeshJson.peers(out, peers));
                     keyDifferences.ifPresent(
                             it -> peer.terminal().error("warning: " + Table.printable(it)));
                     return ExitCode.OK;

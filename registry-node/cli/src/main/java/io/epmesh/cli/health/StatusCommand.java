@@ -16,7 +16,6 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.PeerEntry;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -32,37 +31,31 @@ public record StatusCommand(PeerOptions peer) implements Command {
     }
 
     @Override
-    public int run() throws IOException {
-        return peer.sessions()
-                .query(client -> {
-                    Status queried = client.status();
-                    Readiness own = client.readiness(Optional.empty());
-                    List<PeerEntry> peers = client.peers();
-                    Status status = queried.withUnasked(peers);
-                    List<PeerRef> orphaned = Status.orphaned(peers.iterator());
-                    switch (peer.format) {
-                        case TABLE -> {
-                            PeerNames names = new PeerNames(status, orphaned);
-                            new PeerTables(status, names).print(peer.terminal().out());
-                            Optional<List<Setting>> settings = settings(client);
-                            print(
-                                    new StatusSummary(
-                                            status, own, peers, settings.orElse(List.of()), names),
-                                    client.welcome().mesh(),
-                                    settings.isPresent());
-                        }
-                        case JSON ->
-                                peer.output()
-                                        .json(out ->
-                                                StatusJson.write(
-                                                        out,
-                                                        client.welcome().mesh(),
-                                                        status,
-                                                        own,
-                                                        orphaned));
-                    }
-                    return status.converged() ? ExitCode.OK : ExitCode.NO;
-                });
+    public int run() {
+        return peer.sessions().query(this::show);
+    }
+
+    private int show(MeshClient client) throws MeshClientException {
+        Status queried = client.status();
+        Readiness own = client.readiness(Optional.empty());
+        List<PeerEntry> peers = client.peers();
+        Status status = queried.withUnasked(peers);
+        List<PeerRef> orphaned = Status.orphaned(peers.iterator());
+        String mesh = client.welcome().mesh();
+        switch (peer.format) {
+            case TABLE -> {
+                PeerNames names = new PeerNames(status, orphaned);
+                new PeerTables(status, names).print(peer.terminal().out());
+                Optional<List<Setting>> settings = settings(client);
+                print(
+                        new StatusSummary(status, own, peers, settings.orElse(List.of()), names),
+                        mesh,
+                        settings.isPresent());
+            }
+            case JSON ->
+                    peer.output().json(out -> StatusJson.write(out, mesh, status, own, orphaned));
+        }
+        return status.converged() ? ExitCode.OK : ExitCode.NO;
     }
 
     /// Empty if the peer refuses them, as it does for a client on another host.

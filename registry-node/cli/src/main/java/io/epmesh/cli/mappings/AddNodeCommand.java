@@ -21,7 +21,6 @@ import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -165,7 +164,7 @@ public final class AddNodeCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         FullName name = Arguments.node(node);
         EndpointArgument address = Arguments.endpoint(endpoint);
         int port = address.port().orElseThrow();

@@ -9,7 +9,6 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MappingTarget;
 import io.epmesh.names.MappingValue;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -78,7 +77,7 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
     /// @param position `LINE`, or `LINE:COLUMN` in JSON, which may be one long line
     record Diagnostic(String position, String text) {}
 
-    static MappingFile parse(String text) throws IOException {
+    static MappingFile parse(String text) {
         MappingFile file = new MappingFile(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         if (JSON_START.matcher(text).lookingAt()) {
             file.readJson(text);

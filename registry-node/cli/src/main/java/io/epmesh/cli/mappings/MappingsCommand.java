@@ -9,7 +9,6 @@ import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NaturalOrder;
-import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -27,7 +26,7 @@ public record MappingsCommand(PeerOptions peer) implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         return peer.sessions()
                 .query(client -> {
                     client.extendDeadline();
@@ -55,7 +54,7 @@ public record MappingsCommand(PeerOptions peer) implements Command {
                                 mapping.override() ? "yes" : "",
                                 mapping.member() ? "yes" : "");
                     }
-                    peer.output().print(table, out -> MeshJson.mappings(out, mappings));
+                    peer.output().table(table, out -> MeshJson.mappings(out, mappings));
                     return ExitCode.OK;
                 });
     }

@@ -72,7 +72,7 @@ public final class MappingsImportCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         String text = read();
         Progress progress = Progress.start(peer.terminal());
         MappingFile parsed = parse(text, progress);
@@ -120,7 +120,7 @@ public final class MappingsImportCommand implements Command {
                 });
     }
 
-    private static MappingFile parse(String text, Progress progress) throws IOException {
+    private static MappingFile parse(String text, Progress progress) {
         try (var _ = progress.show(() -> "reading the file")) {
             return MappingFile.parse(text);
         }
@@ -233,7 +233,7 @@ public final class MappingsImportCommand implements Command {
         peer.terminal().printLine("would %s %s at %s".formatted(verb, request.node(), endpoint));
     }
 
-    private void summarize(ImportPlan plan, int notMappings, int removed) throws IOException {
+    private void summarize(ImportPlan plan, int notMappings, int removed) {
         Map<String, Integer> counts = new LinkedHashMap<>();
         for (Action action : Action.values()) {
             counts.put(action.name().toLowerCase(Locale.ROOT), plan.rows(action).size());

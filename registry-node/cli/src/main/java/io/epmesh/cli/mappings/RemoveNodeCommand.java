@@ -6,7 +6,6 @@ import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.names.FullName;
-import java.io.IOException;
 
 /// The command `remove-node`.
 public final class RemoveNodeCommand implements Command {
@@ -25,7 +24,7 @@ public final class RemoveNodeCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         FullName name = Arguments.node(node);
         return peer.sessions()
                 .write(

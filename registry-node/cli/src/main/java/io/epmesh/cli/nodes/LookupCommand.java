@@ -10,10 +10,10 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.NodeFinder;
 import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Table;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,25 +39,22 @@ public final class LookupCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         // Validate the name. The parser needs a host part, so a short name gets a dummy one.
         var _ = Arguments.node(node.contains("@") ? node : node + "@host");
-        return peer.sessions()
-                .queryAbout(
-                        node,
-                        client -> {
-                            Optional<NodeEntry> found = NodeFinder.find(client, node);
-                            if (found.isEmpty()) {
-                                peer.terminal().error(notFound(client));
-                                return ExitCode.NO;
-                            }
-                            NodeEntry entry = found.get();
-                            peer.output()
-                                    .print(
-                                            NodeRows.of(List.of(entry), client.peers()),
-                                            out -> MeshJson.node(out, entry));
-                            return ExitCode.OK;
-                        });
+        return peer.sessions().queryAbout(node, this::show);
+    }
+
+    private int show(MeshClient client) throws MeshClientException {
+        Optional<NodeEntry> found = NodeFinder.find(client, node);
+        if (found.isEmpty()) {
+            peer.terminal().error(notFound(client));
+            return ExitCode.NO;
+        }
+        NodeEntry entry = found.get();
+        Table table = NodeRows.of(List.of(entry), client.peers());
+        peer.output().table(table, out -> MeshJson.node(out, entry));
+        return ExitCode.OK;
     }
 
     private String notFound(MeshClient client) throws MeshClientException {

@@ -7,7 +7,6 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +38,12 @@ public final class NamesCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         return peer.sessions()
                 .query(client -> {
                     List<NodeEntry> names = client.names(scope, Optional.ofNullable(match));
                     peer.output()
-                            .print(
+                            .table(
                                     NodeRows.of(names, client.peers()),
                                     out -> MeshJson.names(out, names));
                     return ExitCode.OK;

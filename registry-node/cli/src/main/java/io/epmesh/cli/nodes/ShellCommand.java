@@ -17,7 +17,6 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.NodeFinder;
 import io.epmesh.cli.session.PeerOptions;
-import io.epmesh.cli.session.Sessions;
 import io.epmesh.cli.terminal.Format;
 import io.epmesh.doctor.NodeRoute;
 import io.epmesh.doctor.inspection.SystemInspector;
@@ -27,6 +26,7 @@ import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,7 +94,7 @@ public final class ShellCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         if (!isPattern()) {
             // Validate the name. The parser needs a host part, so a short name gets a dummy one.
             var _ = Arguments.node(pattern.contains("@") ? pattern : pattern + "@host");
@@ -102,25 +102,25 @@ public final class ShellCommand implements Command {
         if (peer.format == Format.JSON && !print) {
             throw new UsageException("--format json needs --print");
         }
-        Sessions.SessionAction open =
-                client -> {
-                    try {
-                        ErlangRuntime runtime =
-                                ErlangRuntime.find(
-                                        iex ? "iex" : "erl",
-                                        environment().getOrDefault("PATH", ""));
-                        return show(command(client, runtime), runtime);
-                    } catch (NoShellException e) {
-                        peer.terminal().error(String.valueOf(e.getMessage()));
-                        return ExitCode.NO;
-                    } catch (ConfigurationException e) {
-                        peer.terminal().error(String.valueOf(e.getMessage()));
-                        return ExitCode.USAGE;
-                    }
-                };
         return isPattern()
-                ? peer.sessions().query(open)
-                : peer.sessions().queryAbout(pattern, open);
+                ? peer.sessions().query(this::open)
+                : peer.sessions().queryAbout(pattern, this::open);
+    }
+
+    private int open(MeshClient client) throws MeshClientException {
+        try {
+            ErlangRuntime runtime =
+                    ErlangRuntime.find(iex ? "iex" : "erl", environment().getOrDefault("PATH", ""));
+            return show(command(client, runtime), runtime);
+        } catch (NoShellException e) {
+            peer.terminal().error(String.valueOf(e.getMessage()));
+            return ExitCode.NO;
+        } catch (ConfigurationException e) {
+            peer.terminal().error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// Reads the cookie for the connection check. Empty if no file was given or if it is a pipe,
@@ -350,14 +350,13 @@ public final class ShellCommand implements Command {
                         + " ERL_FLAGS='-proto_dist %s -ssl_dist_optfile FILE'".formatted(protocol));
     }
 
-    private int show(String command, ErlangRuntime runtime) throws IOException, NoShellException {
+    private int show(String command, ErlangRuntime runtime) throws NoShellException {
         Integer execCode = Integer.getInteger(EXEC_CODE);
         if (print || execCode == null) {
-            switch (peer.format) {
-                case JSON ->
-                        peer.output().json(out -> MeshJson.texts(out, Map.of("command", command)));
-                case TABLE -> peer.terminal().out().println(command);
-            }
+            peer.output()
+                    .print(
+                            () -> peer.terminal().out().println(command),
+                            out -> MeshJson.texts(out, Map.of("command", command)));
             return ExitCode.OK;
         }
         if (!Boolean.getBoolean(HAS_TERMINAL)) {

@@ -18,13 +18,13 @@ import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terms;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.PeerEntry;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /// The command `cables`.
@@ -46,17 +46,16 @@ public record CablesCommand(PeerOptions peer) implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         return peer.sessions()
                 .query(client -> {
                     CableList list = new RelayClient(client).cables();
                     List<PeerEntry> peers = client.peers();
                     List<PeerRef> orphaned = Status.orphaned(peers.iterator());
-                    switch (peer.format) {
-                        case TABLE -> print(list, orphaned, silentRelays(list, peers));
-                        case JSON ->
-                                peer.output().json(out -> CableJson.cables(out, list, orphaned));
-                    }
+                    peer.output()
+                            .print(
+                                    () -> print(list, orphaned, silentRelays(list, peers)),
+                                    out -> CableJson.cables(out, list, orphaned));
                     return ExitCode.OK;
                 });
     }
@@ -129,11 +128,7 @@ public record CablesCommand(PeerOptions peer) implements Command {
                     entry.peer(),
                     cable.source(),
                     cable.target(),
-                    switch (cable.state()) {
-                        case WAITING -> "waiting";
-                        case JOINED -> "joined";
-                        case BROKEN -> "broken";
-                    },
+                    cable.state().name().toLowerCase(Locale.ROOT),
                     cable.treatment().toTarget().toString(),
                     cable.treatment().toSource().toString(),
                     seconds(cable.age()),

@@ -4,7 +4,6 @@ import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.HelpText;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
-import java.io.IOException;
 
 /// The command `cut`.
 public final class CutCommand implements Command {
@@ -28,7 +27,7 @@ public final class CutCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         return rule.send(peer, "cut", rule::sides, rule::treatment);
     }
 }

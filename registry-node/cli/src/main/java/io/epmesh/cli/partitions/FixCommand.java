@@ -10,7 +10,6 @@ import io.epmesh.cli.command.HelpText;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.PeerOptions;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,7 @@ public final class FixCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         RuleId id = rule;
         int selectorCount = (all ? 1 : 0) + (id != null ? 1 : 0) + (left.isEmpty() ? 0 : 1);
         if (selectorCount != 1 || left.isEmpty() != right.isEmpty()) {

@@ -4,7 +4,6 @@ import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.HelpText;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
-import java.io.IOException;
 
 /// The command `partition`.
 public final class PartitionCommand implements Command {
@@ -32,7 +31,7 @@ public final class PartitionCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         return rule.send(peer, "cut", rule::partition, rule::treatment);
     }
 }

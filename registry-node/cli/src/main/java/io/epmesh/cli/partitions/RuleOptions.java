@@ -13,7 +13,6 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -93,8 +92,7 @@ final class RuleOptions {
     ///
     /// @param done the verb for success
     /// @throws UsageException if the options are not valid
-    int send(PeerOptions peer, String done, Supplier<Links> links, Supplier<Effect> effect)
-            throws IOException {
+    int send(PeerOptions peer, String done, Supplier<Links> links, Supplier<Effect> effect) {
         RuleRequest request =
                 Arguments.checked(() ->
                         new RuleRequest(

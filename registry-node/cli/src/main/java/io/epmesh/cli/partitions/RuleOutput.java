@@ -14,7 +14,6 @@ import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Comparator;
 import java.util.List;
@@ -37,22 +36,17 @@ final class RuleOutput {
     static int change(
             PeerOptions peer,
             Function<RuleResult, String> done,
-            Function<MeshClient, RuleResult> change)
-            throws IOException {
+            Function<MeshClient, RuleResult> change) {
         return peer.sessions()
                 .change(client -> {
                     RuleResult result = change.apply(client);
                     return switch (result.outcome()) {
                         case WriteOutcome.Done _ -> {
-                            switch (peer.format) {
-                                case JSON -> peer.output().json(out -> CableJson.done(out, result));
-                                case TABLE ->
-                                        print(
-                                                done.apply(result),
-                                                result,
-                                                client,
-                                                peer.terminal().out());
-                            }
+                            PrintStream text = peer.terminal().out();
+                            peer.output()
+                                    .print(
+                                            () -> print(done.apply(result), result, client, text),
+                                            out -> CableJson.done(out, result));
                             yield result.warnings().isEmpty() ? ExitCode.OK : ExitCode.NO;
                         }
                         case WriteOutcome.Refused(String reason) -> peer.sessions().refused(reason);
@@ -61,7 +55,7 @@ final class RuleOutput {
                 });
     }
 
-    static void print(String done, RuleResult result, MeshClient peer, PrintStream out) {
+    private static void print(String done, RuleResult result, MeshClient peer, PrintStream out) {
         out.println(done);
         result.report().rule().ifPresent(it -> out.println("rule: " + it));
         for (RuleResult.Remaining it : result.report().remaining()) {

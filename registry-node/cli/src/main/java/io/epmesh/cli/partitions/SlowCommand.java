@@ -9,7 +9,6 @@ import io.epmesh.cli.command.HelpText;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.PeerOptions;
-import java.io.IOException;
 import java.util.Optional;
 
 /// The command `slow`.
@@ -58,7 +57,7 @@ public final class SlowCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         if (latency.isEmpty() && bandwidth.isEmpty()) {
             throw new UsageException("missing --latency=TIME or --bandwidth=RATE");
         }

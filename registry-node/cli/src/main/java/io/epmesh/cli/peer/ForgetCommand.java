@@ -17,7 +17,6 @@ import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.PeerEntry;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,7 +77,7 @@ public final class ForgetCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         if (names.isEmpty() != orphaned) {
             throw new UsageException(
                     orphaned
@@ -98,7 +97,7 @@ public final class ForgetCommand implements Command {
                 : peer.sessions().change(this::forgetAll);
     }
 
-    private int forgetAll(MeshClient client) throws MeshClientException, IOException {
+    private int forgetAll(MeshClient client) throws MeshClientException {
         if (orphaned && !awaitJoin(client)) {
             return ExitCode.NO;
         }
@@ -112,10 +111,7 @@ public final class ForgetCommand implements Command {
                 break; // the session may be broken
             }
         }
-        switch (peer.format) {
-            case TABLE -> print(results);
-            case JSON -> peer.output().json(out -> write(out, results));
-        }
+        peer.output().print(() -> print(results), out -> write(out, results));
         return results.stream().mapToInt(it -> exitCode(it.outcome())).max().orElse(ExitCode.OK);
     }
 

@@ -5,7 +5,6 @@ import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.gossip.WriteOutcome;
-import java.io.IOException;
 
 /// The command `leave`.
 public record LeaveCommand(PeerOptions peer) implements Command {
@@ -19,7 +18,7 @@ public record LeaveCommand(PeerOptions peer) implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() {
         return peer.sessions().write("left the mesh", LeaveCommand::leave);
     }
 

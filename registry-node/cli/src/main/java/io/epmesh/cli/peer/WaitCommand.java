@@ -13,7 +13,6 @@ import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Polling;
 import io.epmesh.cli.terminal.Table;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -41,7 +40,7 @@ public final class WaitCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException, ConfigurationException {
+    public int run() throws ConfigurationException {
         Polling polling = new Polling(time(), peer.timing());
         while (!isReady(polling.remaining()) && polling.pause()) {
             // the peer may be starting, or looking for others

@@ -5,45 +5,46 @@ import io.epmesh.cli.terminal.Format;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Terms;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// Prints a command's results in the format of `--format`.
 public record Output(Terminal terminal, Format format) {
     /// Writes a result in the requested format.
-    public void print(Table table, Json json) throws IOException {
+    ///
+    /// @param text prints the result for people
+    public void print(Runnable text, Consumer<OutputStream> json) {
         switch (format) {
-            case TABLE -> {
-                table.print(terminal.out());
-                Terms.explain(table.cells(), terminal);
-            }
+            case TABLE -> text.run();
             case JSON -> json(json);
         }
     }
 
-    /// Writes one line of a result that arrives in pieces.
-    public void line(String text, Json json) throws IOException {
-        switch (format) {
-            case TABLE -> terminal.printLine(text);
-            case JSON -> json(json);
-        }
-    }
-
-    public void json(Json json) throws IOException {
-        json.write(terminal.out());
+    public void json(Consumer<OutputStream> json) {
+        json.accept(terminal.out());
         terminal.out().println();
     }
 
-    /// Reports success.
-    public void done(String text) throws IOException {
-        switch (format) {
-            case TABLE -> terminal.out().println(text);
-            case JSON -> json(out -> MeshJson.texts(out, Map.of("result", "done")));
-        }
+    /// Writes a result whose text is a table.
+    public void table(Table table, Consumer<OutputStream> json) {
+        print(() -> printExplained(table), json);
     }
 
-    public interface Json {
-        void write(OutputStream out) throws IOException;
+    /// Writes one line of a result that arrives in pieces.
+    public void line(String text, Consumer<OutputStream> json) {
+        print(() -> terminal.printLine(text), json);
+    }
+
+    /// Reports success.
+    public void done(String text) {
+        print(
+                () -> terminal.out().println(text),
+                out -> MeshJson.texts(out, Map.of("result", "done")));
+    }
+
+    private void printExplained(Table table) {
+        table.print(terminal.out());
+        Terms.explain(table.cells(), terminal);
     }
 }

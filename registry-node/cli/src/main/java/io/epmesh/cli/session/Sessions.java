@@ -6,7 +6,6 @@ import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.gossip.WriteOutcome;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
@@ -21,22 +20,22 @@ public final class Sessions {
     }
 
     /// Runs an action in a read-only session. A failure is printed as one sentence.
-    public int query(SessionAction action) throws IOException {
+    public int query(SessionAction action) {
         return withSession(options.finder()::openToRead, action);
     }
 
     /// Like [#query], but asks the peer that would get a change, in order to plan that change.
-    public int preview(SessionAction action) throws IOException {
+    public int preview(SessionAction action) {
         return withSession(() -> options.finder().openForChange(options.sources()), action);
     }
 
     /// Like [#query], but if the peer does not know a full name, uses another listed peer that
     /// does. The first peer may be cut off from the mesh.
-    public int queryAbout(String node, SessionAction action) throws IOException {
+    public int queryAbout(String node, SessionAction action) {
         return withSession(() -> options.finder().openAbout(node), action);
     }
 
-    private int withSession(Connector connector, SessionAction action) throws IOException {
+    private int withSession(Connector connector, SessionAction action) {
         try (MeshClient client = connector.open()) {
             int exitCode = action.run(client);
             client.warning().ifPresent(this::warn);
@@ -68,11 +67,11 @@ public final class Sessions {
     }
 
     /// Asks the peer to write, and prints the outcome.
-    public int write(String done, Function<MeshClient, WriteOutcome> write) throws IOException {
+    public int write(String done, Function<MeshClient, WriteOutcome> write) {
         return write((_, _) -> options.output().done(done), write);
     }
 
-    public int write(Success success, Function<MeshClient, WriteOutcome> write) throws IOException {
+    public int write(Success success, Function<MeshClient, WriteOutcome> write) {
         return change(client ->
                 switch (write.apply(client)) {
                     case WriteOutcome.Done done -> {
@@ -85,7 +84,7 @@ public final class Sessions {
     }
 
     /// Runs an action in a session that may write. A failure is printed as one sentence.
-    public int change(SessionAction action) throws IOException {
+    public int change(SessionAction action) {
         return withSession(options.finder()::openToWrite, action);
     }
 
@@ -104,11 +103,11 @@ public final class Sessions {
     }
 
     public interface Success {
-        void print(MeshClient client, WriteOutcome.Done done) throws IOException;
+        void print(MeshClient client, WriteOutcome.Done done);
     }
 
     public interface SessionAction {
         /// Returns the exit code.
-        int run(MeshClient client) throws MeshClientException, IOException;
+        int run(MeshClient client) throws MeshClientException;
     }
 }
