@@ -14,14 +14,11 @@ import java.util.stream.Collectors;
 /// Checks how a name in `epmesh.internal` resolves for applications on this host. Not thread-safe.
 final class DiscoveryCheck {
     private final String name;
-    private final int epmdPort;
     private final Inspector inspector;
     private final CheckResults results = new CheckResults();
 
-    /// @param epmdPort the EPMD port of this host's peer
-    DiscoveryCheck(String name, int epmdPort, Inspector inspector) {
+    DiscoveryCheck(String name, Inspector inspector) {
         this.name = name;
-        this.epmdPort = epmdPort;
         this.inspector = inspector;
     }
 
@@ -31,14 +28,14 @@ final class DiscoveryCheck {
     }
 
     private void check() {
-        if (!(inspector.atPort(epmdPort) instanceof PortOccupant.Peer peer)) {
+        if (!(inspector.atPort(inspector.epmdPort()) instanceof PortOccupant.Peer peer)) {
             results.wrong(
                     "mesh",
-                    "no peer answers on port %d of this host".formatted(epmdPort),
+                    "no peer answers on port %d of this host".formatted(inspector.epmdPort()),
                     "'epmesh doctor' says why");
             return;
         }
-        Readiness readiness = inspector.readiness(epmdPort);
+        Readiness readiness = inspector.readiness();
         if (peer.dns().isEmpty()) {
             results.wrong(
                     "dns",

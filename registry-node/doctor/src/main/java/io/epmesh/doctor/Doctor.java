@@ -31,7 +31,8 @@ public record Doctor(Deadlines deadlines) {
     /// @param obstacles what keeps a running peer from restarting with those settings
     public List<CheckResult> host(
             Configuration configuration, List<Setting> next, List<Obstacle> obstacles) {
-        try (SystemInspector inspector = new SystemInspector(deadlines)) {
+        try (SystemInspector inspector =
+                new SystemInspector(configuration.epmd().port(), deadlines)) {
             List<CheckResult> results =
                     new ArrayList<>(new HostCheck(configuration, next, obstacles, inspector).run());
             new Namespaces(Path.of("/proc"))
@@ -66,7 +67,7 @@ public record Doctor(Deadlines deadlines) {
         boolean relaysAll = new ReportedSettings(peer.settings()).relaysAll();
         List<NodeEntry> nodes =
                 NaturalOrder.byNode(peer.names(Scope.LOCAL, Optional.empty()), NodeEntry::node);
-        try (SystemInspector inspector = new SystemInspector(deadlines)) {
+        try (SystemInspector inspector = new SystemInspector(peer.address().getPort(), deadlines)) {
             return new NodeTransports(relaysAll, new NodeOwners(peer.peers()), inspector)
                     .clearText(nodes);
         }
@@ -74,8 +75,8 @@ public record Doctor(Deadlines deadlines) {
 
     /// Checks a name in `epmesh.internal`, given without a final dot.
     public List<CheckResult> discovery(String name, int epmdPort) {
-        try (SystemInspector inspector = new SystemInspector(deadlines)) {
-            return new DiscoveryCheck(name, epmdPort, inspector).run();
+        try (SystemInspector inspector = new SystemInspector(epmdPort, deadlines)) {
+            return new DiscoveryCheck(name, inspector).run();
         }
     }
 
@@ -90,9 +91,10 @@ public record Doctor(Deadlines deadlines) {
             Optional<PeerAccess> peer,
             Path dataDir,
             Optional<Cookie> cookie) {
-        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, deadlines)) {
+        try (SystemInspector inspector =
+                SystemInspector.withNodeCertificate(epmdPort, dataDir, deadlines)) {
             peer.ifPresent(inspector::use);
-            return NodeCheck.run(node, epmdPort, cookie, inspector);
+            return NodeCheck.run(node, cookie, inspector);
         }
     }
 
@@ -106,8 +108,9 @@ public record Doctor(Deadlines deadlines) {
             int epmdPort,
             Path dataDir,
             Optional<Cookie> cookie) {
-        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, deadlines)) {
-            RouteProber prober = new RouteProber(node, entry, epmdPort, inspector);
+        try (SystemInspector inspector =
+                SystemInspector.withNodeCertificate(epmdPort, dataDir, deadlines)) {
+            RouteProber prober = new RouteProber(node, entry, inspector);
             return new RouteFinder(prober, cookie).find();
         }
     }

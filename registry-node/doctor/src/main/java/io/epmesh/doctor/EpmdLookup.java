@@ -22,7 +22,7 @@ record EpmdLookup(RouteProber prober, MeshKnowledge known, Inspector inspector) 
 
     CheckResult at(InetAddress host) {
         FullName node = prober.node;
-        InetSocketAddress epmd = new InetSocketAddress(host, prober.epmdPort);
+        InetSocketAddress epmd = new InetSocketAddress(host, inspector.epmdPort());
         return switch (prober.ordinary.lookup(host)) {
             case EpmdResult.Found(_, var info) -> {
                 String who =
@@ -76,7 +76,7 @@ record EpmdLookup(RouteProber prober, MeshKnowledge known, Inspector inspector) 
                             "node '%s' is not registered at port %d of %s; other nodes there: %s"
                                     .formatted(
                                             node.name(),
-                                            prober.epmdPort,
+                                            inspector.epmdPort(),
                                             node.host(),
                                             otherNodes(epmd)),
                             "start it; if it runs, check its name and its ERL_EPMD_PORT");
@@ -86,14 +86,15 @@ record EpmdLookup(RouteProber prober, MeshKnowledge known, Inspector inspector) 
                             "add this host to epmd-allow there");
             case EpmdResult.Unavailable(String reason) ->
                     wrong(
-                            "port %d of %s: %s".formatted(prober.epmdPort, node.host(), reason),
+                            "port %d of %s: %s"
+                                    .formatted(inspector.epmdPort(), node.host(), reason),
                             closedAdvice(host));
         };
     }
 
     private String closedAdvice(InetAddress host) {
         List<InetAddress> bound =
-                inspector.isOwn(host) ? inspector.bound(prober.epmdPort) : List.of();
+                inspector.isOwn(host) ? inspector.bound(inspector.epmdPort()) : List.of();
         if (!bound.isEmpty()
                 && bound.stream().noneMatch(it -> it.isAnyLocalAddress() || it.equals(host))) {
             return ("that port listens only on %s: add %s to epmd-address, or to ListenStream"

@@ -42,8 +42,7 @@ final class HostCheck {
     }
 
     List<CheckResult> run() {
-        int port = configuration.epmd().port();
-        PortOccupant occupant = inspector.atPort(port);
+        PortOccupant occupant = inspector.atPort(configuration.epmd().port());
         // Report unreachable relay ports first, because they may cause other failures.
         List<PeerEntry> peers = occupant.peers();
         List<ClosedRelayPort> closed = ClosedRelayPort.among(peers, inspector);
@@ -67,23 +66,22 @@ final class HostCheck {
         if (occupant instanceof PortOccupant.Peer peer) {
             exposure(peer);
             NodeOwners owners = new NodeOwners(peer.peers());
-            results.attempt("conflict", new NameConflicts(port, owners, inspector, results)::run);
+            results.attempt("conflict", new NameConflicts(owners, inspector, results)::run);
             results.attempt("mapping", () -> mappings(peer));
             results.attempt(
                     "port-base", new PortBaseCheck(configuration, owners, inspector, results)::run);
             results.attempt(
                     "node-tls", new TlsCheck(configuration, owners, inspector, results)::run);
             results.attempt(
-                    "container", new UnreachableContainers(port, owners, inspector, results)::run);
+                    "container", new UnreachableContainers(owners, inspector, results)::run);
             new CablePorts(configuration, inspector, results).run();
             results.attempt("relay", this::relay);
             peerCheck.run(peer);
-            var hosts = new UnreachableHosts(port, inspector, results);
+            var hosts = new UnreachableHosts(inspector, results);
             results.attempt("unreachable hosts", () -> hosts.check(peers, closed));
-            results.attempt("peer", () -> PeerFindings.report(inspector.readiness(port), results));
+            results.attempt("peer", () -> PeerFindings.report(inspector.readiness(), results));
             results.attempt(
-                    "cluster",
-                    () -> PeerFindings.splits(inspector.nodes(port, Scope.LOCAL), results));
+                    "cluster", () -> PeerFindings.splits(inspector.nodes(Scope.LOCAL), results));
             results.attempt("networks", this::namespaces);
         }
         return results.all();
@@ -279,9 +277,8 @@ final class HostCheck {
     }
 
     private void mappings(PortOccupant.Peer peer) {
-        MappingAddresses addresses =
-                new MappingAddresses(configuration.epmd().port(), peer.peers(), inspector, results);
-        if (inspector.mappings(configuration.epmd().port()).size() >= Inspector.NEWEST_MAPPINGS) {
+        MappingAddresses addresses = new MappingAddresses(peer.peers(), inspector, results);
+        if (inspector.mappings().size() >= Inspector.NEWEST_MAPPINGS) {
             results.skipped(
                     "mapping",
                     "only the newest %d mappings were checked".formatted(Inspector.NEWEST_MAPPINGS),
@@ -290,13 +287,12 @@ final class HostCheck {
         addresses.ofMesh();
         List<MappingEntry> used = addresses.usedHere();
         if (!used.isEmpty()) {
-            new MappingPorts(inspector, results)
-                    .check(used, inspector.nodes(configuration.epmd().port(), Scope.MESH));
+            new MappingPorts(inspector, results).check(used, inspector.nodes(Scope.MESH));
         }
     }
 
     private void relay() {
-        new Restarts(inspector.cables(configuration.epmd().port()), results)
+        new Restarts(inspector.cables(), results)
                 .ofHost(configuration.host().names().getFirst(), configuration.relay().isOn());
     }
 
@@ -305,10 +301,7 @@ final class HostCheck {
     private void namespaces() {
         List<String> unknown =
                 inspector.nodesElsewhere().stream()
-                        .filter(it ->
-                                it.name().isEmpty()
-                                        || !inspector.isKnown(
-                                                configuration.epmd().port(), it.name()))
+                        .filter(it -> it.name().isEmpty() || !inspector.isKnown(it.name()))
                         .map(it ->
                                 (it.name().isEmpty() ? "without a name" : it.name())
                                         + " (process "

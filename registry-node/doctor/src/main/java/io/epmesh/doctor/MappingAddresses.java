@@ -27,16 +27,13 @@ final class MappingAddresses {
     private static final String STEP = "mapping";
     private static final Executor THREADS = Thread.ofPlatform().name("resolve").daemon()::start;
 
-    private final int epmdPort;
     private final PeerHosts hosts;
     private final List<String> namesHere;
     private final Inspector inspector;
     private final CheckResults results;
     private final Map<String, CompletableFuture<List<InetAddress>>> answers = new HashMap<>();
 
-    MappingAddresses(
-            int epmdPort, List<PeerEntry> peers, Inspector inspector, CheckResults results) {
-        this.epmdPort = epmdPort;
+    MappingAddresses(List<PeerEntry> peers, Inspector inspector, CheckResults results) {
         this.hosts = PeerHosts.of(peers);
         this.namesHere =
                 peers.stream().filter(PeerEntry::self).flatMap(it -> it.hosts().stream()).toList();
@@ -46,7 +43,7 @@ final class MappingAddresses {
 
     /// Asks the peer for the newest mappings that this host uses.
     List<MappingEntry> usedHere() {
-        return inspector.mappings(epmdPort).stream().filter(this::appliesHere).toList();
+        return inspector.mappings().stream().filter(this::appliesHere).toList();
     }
 
     void ofMesh() {
@@ -83,7 +80,7 @@ final class MappingAddresses {
     ///
     /// @return the advice for a port that does not answer, if the address is the likelier cause
     Optional<String> ofNode(FullName node) {
-        return inspector.mappings(epmdPort, node).stream()
+        return inspector.mappings(node).stream()
                 .filter(this::appliesHere)
                 .findFirst()
                 .flatMap(this::check);

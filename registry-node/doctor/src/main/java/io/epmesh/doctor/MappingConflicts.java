@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 
 /// Reports names that were mapped differently on two sides of a partition. `epmesh names` shows
 /// only the winning mapping. The winner may be correct, so conflicts are notes, not failures.
-record MappingConflicts(int epmdPort, Inspector inspector, CheckResults results) {
+record MappingConflicts(Inspector inspector, CheckResults results) {
     private static final String STEP = "conflict";
 
     void ofMesh() {
         results.reportFirst(
-                conflicts(inspector.mappings(epmdPort)).toList(),
+                conflicts(inspector.mappings()).toList(),
                 this::report,
                 STEP,
                 "names with several mappings",
@@ -28,7 +28,7 @@ record MappingConflicts(int epmdPort, Inspector inspector, CheckResults results)
     }
 
     void ofNode(FullName node) {
-        conflicts(inspector.mappings(epmdPort, node)).forEach(this::report);
+        conflicts(inspector.mappings(node)).forEach(this::report);
     }
 
     private static Stream<MappingEntry> conflicts(List<MappingEntry> mappings) {

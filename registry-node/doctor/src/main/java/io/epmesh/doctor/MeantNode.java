@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// tell which node a name means, this host's resolver decides, as in the client's `epmesh_doubt`.
 ///
 /// @param known has the entry that lookups return
-record MeantNode(MeshKnowledge known, EpmdResolution ordinary, int epmdPort, Inspector inspector) {
+record MeantNode(MeshKnowledge known, EpmdResolution ordinary, Inspector inspector) {
     /// Empty if the name means no entry, but whatever the epmd at its address has.
     Optional<NodeEntry> entry() {
         Optional<NodeEntry> listed = known.entry();
@@ -57,9 +57,7 @@ record MeantNode(MeshKnowledge known, EpmdResolution ordinary, int epmdPort, Ins
     /// All entries of the name, including those that lose.
     Stream<NodeEntry> all() {
         List<NodeEntry> nodes =
-                known.peer().isPresent()
-                        ? inspector.nodesNamed(epmdPort, known.node().name())
-                        : List.of();
+                known.peer().isPresent() ? inspector.nodesNamed(known.node().name()) : List.of();
         return nodes.stream().filter(it -> it.node().equals(known.node()));
     }
 
@@ -89,7 +87,7 @@ record MeantNode(MeshKnowledge known, EpmdResolution ordinary, int epmdPort, Ins
 
     /// Whether a peer at an address finds the full name with the listed port.
     private boolean confirms(InetAddress address, NodeEntry listed) {
-        var epmd = new InetSocketAddress(address, epmdPort);
+        var epmd = new InetSocketAddress(address, inspector.epmdPort());
         return inspector.port(epmd, listed.node().toString()) instanceof EpmdResult.Found(_, var it)
                 && it.port() == listed.port();
     }

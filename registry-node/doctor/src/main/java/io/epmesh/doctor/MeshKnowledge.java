@@ -18,10 +18,9 @@ import java.util.stream.Stream;
 ///
 /// @param peer this host's peer; empty if it does not answer
 record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<NodeEntry> entry) {
-    static MeshKnowledge ask(FullName node, int port, Inspector inspector) {
-        return inspector.atPort(port) instanceof PortOccupant.Peer peer
-                ? new MeshKnowledge(
-                        node, Optional.of(peer), inspector.lookup(port, node.toString()))
+    static MeshKnowledge ask(FullName node, Inspector inspector) {
+        return inspector.atPort(inspector.epmdPort()) instanceof PortOccupant.Peer peer
+                ? new MeshKnowledge(node, Optional.of(peer), inspector.lookup(node.toString()))
                 : new MeshKnowledge(node, Optional.empty(), Optional.empty());
     }
 

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Reports a node's entry in the mesh, its conflicts and its cuts.
-record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults results) {
+record MeshLookup(FullName node, Inspector inspector, CheckResults results) {
     /// OTP 25 and newer require this version.
     private static final int MIN_DISTRIBUTION_VERSION = 6;
 
@@ -37,12 +37,12 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
         if (known.peer().isEmpty()) {
             results.wrong(
                     "mesh",
-                    "no peer answers on port %d of this host".formatted(epmdPort),
+                    "no peer answers on port %d of this host".formatted(inspector.epmdPort()),
                     "'epmesh doctor' says why");
             return;
         }
         Optional<NodeEntry> found = known.entry();
-        Readiness readiness = inspector.readiness(epmdPort);
+        Readiness readiness = inspector.readiness();
         if (found.isEmpty() && !readiness.joined()) {
             results.wrong(
                     "mesh",
@@ -59,8 +59,7 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
         }
         found.filter(NodeEntry::conflicting).ifPresent(_ -> conflict());
         found.filter(it -> it.source() == NodeEntry.Source.MAPPING)
-                .ifPresent(
-                        it -> new MappingConflicts(epmdPort, inspector, results).ofNode(it.node()));
+                .ifPresent(it -> new MappingConflicts(inspector, results).ofNode(it.node()));
         cables(hostNames(known.peer().get(), found));
     }
 
@@ -79,7 +78,7 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
         String advice =
                 "if that is this node, put '%s' first in host-name of its peer"
                         .formatted(node.host());
-        return inspector.nodesNamed(epmdPort, node.name()).stream()
+        return inspector.nodesNamed(node.name()).stream()
                 .filter(it -> it.hostIs() == NodeEntry.HostIs.ASSUMED && it.port() == at.getPort())
                 .filter(it ->
                         at.getAddress().isLoopbackAddress()
@@ -106,7 +105,7 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                     .formatted(node.host());
         }
         List<String> similarNames =
-                inspector.nodesNamed(epmdPort, node.name()).stream()
+                inspector.nodesNamed(node.name()).stream()
                         .map(it -> it.node().toString())
                         .distinct()
                         .limit(MAX_SUGGESTIONS)
@@ -152,8 +151,8 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
     }
 
     private void cables(List<String> hostNames) {
-        new Restarts(inspector.cables(epmdPort), results).ofNode(node.toString());
-        for (RuleEntry cut : inspector.rules(epmdPort)) {
+        new Restarts(inspector.cables(), results).ofNode(node.toString());
+        for (RuleEntry cut : inspector.rules()) {
             NodePair pair = cut.pair();
             if (pair.low().matches(node, hostNames) || pair.high().matches(node, hostNames)) {
                 Effect effect = cut.lowToHigh().or(cut.highToLow());

@@ -18,14 +18,14 @@ import java.util.List;
 /// Finds refused nodes, and names that have several entries. Two running nodes with the same name
 /// are a failure. Other conflicts are only notes, because a mapping may be meant to win, and an
 /// orphaned node may have moved.
-record NameConflicts(int epmdPort, NodeOwners owners, Inspector inspector, CheckResults results) {
+record NameConflicts(NodeOwners owners, Inspector inspector, CheckResults results) {
     private static final String STEP = "conflict";
     private static final int MAX_LISTED = 5;
 
     void run() {
-        inspector.readiness(epmdPort).refused().forEach(this::reportRefused);
+        inspector.readiness().refused().forEach(this::reportRefused);
         List<List<NodeEntry>> conflicts =
-                inspector.nodes(epmdPort, Scope.MESH).stream()
+                inspector.nodes(Scope.MESH).stream()
                         .filter(NodeEntry::conflicting)
                         .collect(groupingBy(NodeEntry::node, LinkedHashMap::new, toList()))
                         .values()
@@ -38,7 +38,7 @@ record NameConflicts(int epmdPort, NodeOwners owners, Inspector inspector, Check
                 STEP,
                 "names with several entries",
                 "'epmesh names' marks them");
-        new MappingConflicts(epmdPort, inspector, results).ofMesh();
+        new MappingConflicts(inspector, results).ofMesh();
     }
 
     /// Reports a refused registration. A duplicate name is a failure. An address outside

@@ -41,16 +41,16 @@ final class NodeCheck {
     private final boolean hasRemotePeer;
     private final boolean isLocalNode;
 
-    private NodeCheck(FullName node, int epmdPort, Inspector inspector, CheckResults results) {
+    private NodeCheck(FullName node, Inspector inspector, CheckResults results) {
         this.node = node;
         this.inspector = inspector;
         this.results = results;
-        MeshKnowledge listed = MeshKnowledge.ask(node, epmdPort, inspector);
-        EpmdResolution ordinary = new EpmdResolution(node, epmdPort, inspector);
-        MeantNode meant = new MeantNode(listed, ordinary, epmdPort, inspector);
+        MeshKnowledge listed = MeshKnowledge.ask(node, inspector);
+        EpmdResolution ordinary = new EpmdResolution(node, inspector.epmdPort(), inspector);
+        MeantNode meant = new MeantNode(listed, ordinary, inspector);
         known = listed.with(meant.entry());
         unused = known.entry().isEmpty() ? meant.all().toList() : List.of();
-        prober = new RouteProber(node, known.entry(), epmdPort, ordinary, inspector);
+        prober = new RouteProber(node, known.entry(), ordinary, inspector);
         host = new HostLookup(node.host(), inspector).run(prober.ordinary, known);
         byEpmd = host.address().flatMap(prober.ordinary::byEpmd);
         byClient =
@@ -61,11 +61,10 @@ final class NodeCheck {
         isLocalNode = known.isRegisteredHere() && !hasRemotePeer;
     }
 
-    /// @param epmdPort the EPMD port, which is the same on all hosts
-    static Report run(FullName node, int epmdPort, Optional<Cookie> cookie, Inspector inspector) {
+    static Report run(FullName node, Optional<Cookie> cookie, Inspector inspector) {
         CheckResults results = new CheckResults();
         try {
-            NodeCheck check = new NodeCheck(node, epmdPort, inspector, results);
+            NodeCheck check = new NodeCheck(node, inspector, results);
             check.report(cookie);
             Callers callers = new Callers(check.prober, check.byEpmd, results.all());
             return new Report(results.all(), Optional.of(callers.sentence()));
@@ -81,8 +80,7 @@ final class NodeCheck {
                 known.entry().isEmpty()
                         && prober.isBeam()
                         && byEpmd.flatMap(at -> prober.dial(at).identity()).isPresent();
-        new MeshLookup(node, prober.epmdPort, inspector, results)
-                .report(known, unused, byEpmd, isOutsideMesh);
+        new MeshLookup(node, inspector, results).report(known, unused, byEpmd, isOutsideMesh);
         if (isOutsideMesh && inspector.isForwarded()) {
             results.wrong(
                     PortCheck.ROUTE,
@@ -116,7 +114,7 @@ final class NodeCheck {
         }
         ports.checkRequirements(
                 known.peer().isPresent() && !hasRemotePeer
-                        ? inspector.nodes(prober.epmdPort, Scope.LOCAL)
+                        ? inspector.nodes(Scope.LOCAL)
                         : List.of());
     }
 
@@ -287,9 +285,7 @@ final class NodeCheck {
         String usual =
                 "start the node on this port, open it to this host, or correct the mapping: %s, %s"
                         .formatted(Words.addNode(node), Words.removeNode(node));
-        return new MappingAddresses(prober.epmdPort, known.peers(), inspector, results)
-                .ofNode(node)
-                .orElse(usual);
+        return new MappingAddresses(known.peers(), inspector, results).ofNode(node).orElse(usual);
     }
 
     private String relayAdvice() {

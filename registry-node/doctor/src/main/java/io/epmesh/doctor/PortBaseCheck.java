@@ -21,7 +21,7 @@ record PortBaseCheck(
         List<NodePorts> ranges = inspector.nodePorts();
         List<PortConflict> conflicts =
                 new ArrayList<>(PortConflict.ofRanges(configuration, ranges));
-        inspector.nodes(configuration.epmd().port(), Scope.LOCAL).stream()
+        inspector.nodes(Scope.LOCAL).stream()
                 .filter(this::sharesNetwork)
                 .filter(node -> ranges.stream().noneMatch(it -> it.contains(node.port())))
                 .flatMap(node ->

@@ -28,9 +28,6 @@ final class RouteProber {
     /// What the mesh knows of the node.
     final Optional<NodeEntry> entry;
 
-    /// The EPMD port, which is the same on all hosts.
-    final int epmdPort;
-
     final EpmdResolution ordinary;
 
     private final Inspector inspector;
@@ -52,19 +49,17 @@ final class RouteProber {
         }
     }
 
-    RouteProber(FullName node, Optional<NodeEntry> entry, int epmdPort, Inspector inspector) {
-        this(node, entry, epmdPort, new EpmdResolution(node, epmdPort, inspector), inspector);
+    RouteProber(FullName node, Optional<NodeEntry> entry, Inspector inspector) {
+        this(node, entry, new EpmdResolution(node, inspector.epmdPort(), inspector), inspector);
     }
 
     RouteProber(
             FullName node,
             Optional<NodeEntry> entry,
-            int epmdPort,
             EpmdResolution ordinary,
             Inspector inspector) {
         this.node = node;
         this.entry = entry;
-        this.epmdPort = epmdPort;
         this.ordinary = ordinary;
         this.inspector = inspector;
     }
@@ -87,7 +82,7 @@ final class RouteProber {
     /// Throws `QueryException` if no peer answers.
     Optional<InetSocketAddress> byClient() {
         return inspector
-                .route(epmdPort, node.toString())
+                .route(node.toString())
                 .map(route -> isChosenByName(route) ? byMesh().findFirst().orElse(route) : route);
     }
 

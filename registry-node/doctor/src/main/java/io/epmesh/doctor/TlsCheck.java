@@ -60,9 +60,7 @@ record TlsCheck(
     }
 
     private List<NodeEntry> running(Scope scope) {
-        return inspector.nodes(configuration.epmd().port(), scope).stream()
-                .filter(NodeTransports::isRunning)
-                .toList();
+        return inspector.nodes(scope).stream().filter(NodeTransports::isRunning).toList();
     }
 
     private NodeTransports transports() {

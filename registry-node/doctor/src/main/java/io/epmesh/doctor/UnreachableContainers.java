@@ -12,12 +12,11 @@ import java.util.stream.Gatherers;
 
 /// Finds nodes in this host's containers that its relay cannot connect to. They can still dial
 /// others, which leaves a cluster partly connected.
-record UnreachableContainers(
-        int epmdPort, NodeOwners owners, Inspector inspector, CheckResults results) {
+record UnreachableContainers(NodeOwners owners, Inspector inspector, CheckResults results) {
     private static final int MAX_NODES = 128;
 
     void run() {
-        inspector.nodes(epmdPort, Scope.LOCAL).stream()
+        inspector.nodes(Scope.LOCAL).stream()
                 .filter(owners::isBehindRelay)
                 .filter(it -> it.mayProbe() && it.port() != 0 && !it.node().hasLoopbackHost())
                 // Skip nodes named by an IP address: their entry shows that address, not the one
@@ -39,7 +38,7 @@ record UnreachableContainers(
     }
 
     private void report(NodeEntry node, String reason) {
-        if (!inspector.nodes(epmdPort, Scope.LOCAL).contains(node)) {
+        if (!inspector.nodes(Scope.LOCAL).contains(node)) {
             return; // a tool, such as a release's rpc, has ended meanwhile
         }
         results.wrong(

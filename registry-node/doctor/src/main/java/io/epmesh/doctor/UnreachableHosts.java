@@ -14,7 +14,7 @@ import java.util.stream.Gatherers;
 
 /// Names the hosts whose peers are up, but whose nodes accept no connection from here. This is only
 /// a note: such hosts may share a network, or their nodes may connect only to a server.
-record UnreachableHosts(int epmdPort, Inspector inspector, CheckResults results) {
+record UnreachableHosts(Inspector inspector, CheckResults results) {
     private static final int MAX_PARALLEL = 256;
 
     /// One node is not enough, because a single one may listen only on loopback.
@@ -22,8 +22,7 @@ record UnreachableHosts(int epmdPort, Inspector inspector, CheckResults results)
 
     void check(List<PeerEntry> peers, List<ClosedRelayPort> closed) {
         List<PeerEntry> closedRelays = closed.stream().map(ClosedRelayPort::peer).toList();
-        List<NodeEntry> nodes =
-                peers.size() < 2 ? List.of() : inspector.nodes(epmdPort, Scope.MESH);
+        List<NodeEntry> nodes = peers.size() < 2 ? List.of() : inspector.nodes(Scope.MESH);
         String hosts =
                 peers.stream()
                         .filter(it -> !it.self() && it.state() == PeerEntry.State.UP)

@@ -70,8 +70,7 @@ class CallersTest {
 
     @Test
     void closedRelayPort_keepsOutNodesWithTheClient() {
-        RouteProber prober =
-                new RouteProber(FullName.parse("b@h2"), Optional.empty(), 4369, inspector);
+        RouteProber prober = new RouteProber(FullName.parse("b@h2"), Optional.empty(), inspector);
         var _ = prober.dial(PORT);
         List<CheckResult> results = List.of(CheckResult.wrong("relay-port of h2", "", ""));
         assertThat(new Callers(prober, Optional.of(PORT), results).sentence())
@@ -161,6 +160,6 @@ class CallersTest {
     }
 
     private Report report() {
-        return NodeCheck.run(FullName.parse("b@h2"), 4369, Optional.empty(), inspector);
+        return NodeCheck.run(FullName.parse("b@h2"), Optional.empty(), inspector);
     }
 }

@@ -97,6 +97,6 @@ final class ClosedRelayPortTest {
                 new EpmdResult.Found(new NodeName("b"), PortInfo.ofErlangNode(5000)));
         inspector.handshakes.put(
                 FakeInspector.at("127.77.0.1", 5000), new HandshakeResult.Accepts());
-        return NodeCheck.run(node, 4369, Optional.empty(), inspector).results();
+        return NodeCheck.run(node, Optional.empty(), inspector).results();
     }
 }

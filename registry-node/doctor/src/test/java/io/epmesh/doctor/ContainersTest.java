@@ -74,9 +74,9 @@ final class ContainersTest {
 
         List<CheckResult> ofHost = results("conflict");
         CheckResults ofNode = new CheckResults();
-        new MeshLookup(winner.node(), 4369, inspector, ofNode)
+        new MeshLookup(winner.node(), inspector, ofNode)
                 .report(
-                        MeshKnowledge.ask(winner.node(), 4369, inspector),
+                        MeshKnowledge.ask(winner.node(), inspector),
                         List.of(),
                         Optional.empty(),
                         false);

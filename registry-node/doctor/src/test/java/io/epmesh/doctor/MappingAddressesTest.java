@@ -134,7 +134,7 @@ final class MappingAddressesTest {
 
     private List<CheckResult> ofMesh() {
         CheckResults results = new CheckResults();
-        new MappingAddresses(4369, PEERS, inspector, results).ofMesh();
+        new MappingAddresses(PEERS, inspector, results).ofMesh();
         return results.all();
     }
 
@@ -144,7 +144,7 @@ final class MappingAddressesTest {
                         List.of(),
                         PEERS,
                         new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
-        return NodeCheck.run(FullName.parse(node), 4369, Optional.empty(), inspector).results();
+        return NodeCheck.run(FullName.parse(node), Optional.empty(), inspector).results();
     }
 
     private void resolves(String host, String address) {

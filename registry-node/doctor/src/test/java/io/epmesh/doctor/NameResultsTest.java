@@ -74,7 +74,7 @@ class NameResultsTest {
     }
 
     private CheckResult discovery() {
-        return new DiscoveryCheck("app.oldest.epmesh.internal", 4369, inspector).run().getFirst();
+        return new DiscoveryCheck("app.oldest.epmesh.internal", inspector).run().getFirst();
     }
 
     private CheckResult host(String node) {
@@ -82,6 +82,6 @@ class NameResultsTest {
     }
 
     private List<CheckResult> node(String node) {
-        return NodeCheck.run(FullName.parse(node), 4369, Optional.empty(), inspector).results();
+        return NodeCheck.run(FullName.parse(node), Optional.empty(), inspector).results();
     }
 }

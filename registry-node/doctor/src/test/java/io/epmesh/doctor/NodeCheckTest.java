@@ -184,11 +184,7 @@ class NodeCheckTest {
                         "b@localhost", OptionalLong.of(1), Optional.empty()));
 
         assertThat(
-                        NodeCheck.run(
-                                        FullName.parse("b@localhost"),
-                                        4369,
-                                        Optional.empty(),
-                                        inspector)
+                        NodeCheck.run(FullName.parse("b@localhost"), Optional.empty(), inspector)
                                 .results())
                 .allMatch(CheckResult::isOk)
                 .anyMatch(it -> it.advice().contains("other hosts do not see it"));
@@ -333,7 +329,7 @@ class NodeCheckTest {
             })
     void run_unknownNodeWithAHostileName_advisesASafeCommand(String node, String command) {
         inspector.ports.put(EPMD, new EpmdResult.NotFound());
-        assertThat(NodeCheck.run(FullName.parse(node), 4369, Optional.empty(), inspector).results())
+        assertThat(NodeCheck.run(FullName.parse(node), Optional.empty(), inspector).results())
                 .extracting(CheckResult::advice)
                 .anySatisfy(it -> assertThat(it).contains(command));
     }
@@ -626,6 +622,6 @@ class NodeCheckTest {
     }
 
     private List<CheckResult> results() {
-        return NodeCheck.run(FullName.parse("b@h2"), 4369, Optional.empty(), inspector).results();
+        return NodeCheck.run(FullName.parse("b@h2"), Optional.empty(), inspector).results();
     }
 }

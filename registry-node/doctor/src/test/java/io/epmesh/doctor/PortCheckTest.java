@@ -92,8 +92,7 @@ final class PortCheckTest {
     private List<CheckResult> results() throws IOException {
         Cookie cookie = Cookie.read(Files.writeString(directory.resolve("cookie"), "s3cret"));
         CheckResults results = new CheckResults();
-        RouteProber prober =
-                new RouteProber(FullName.parse("b@h2"), Optional.empty(), 4369, inspector);
+        RouteProber prober = new RouteProber(FullName.parse("b@h2"), Optional.empty(), inspector);
         PortCheck check =
                 new PortCheck(prober, Optional.empty(), Optional.of(cookie), inspector, results);
         results.add(check.identify("port", PORT, "open it"));

@@ -139,7 +139,7 @@ class RouteFinderTest {
     }
 
     private NodeRoute find(FullName node, Optional<NodeEntry> entry) {
-        return new RouteFinder(new RouteProber(node, entry, EPMD, system), cookie).find();
+        return new RouteFinder(new RouteProber(node, entry, system), cookie).find();
     }
 
     private void epmdLeadsTo(InetSocketAddress node) {

@@ -77,7 +77,7 @@ class TlsCheckTest {
         node("a@h1", HERE, "0.0.0.0", Transport.TLS);
         node("silent@h1", HERE, "0.0.0.0", Transport.UNKNOWN);
         NodeTransports transports = new NodeTransports(false, new NodeOwners(List.of()), inspector);
-        assertThat(transports.clearText(inspector.nodes(0, Scope.LOCAL)))
+        assertThat(transports.clearText(inspector.nodes(Scope.LOCAL)))
                 .extracting(CheckResult::text)
                 .singleElement()
                 .asString()

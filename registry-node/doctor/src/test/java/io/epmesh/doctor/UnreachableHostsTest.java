@@ -79,7 +79,7 @@ final class UnreachableHostsTest {
                         List.of());
         List<PeerEntry> peers = List.of(Entries.self(), device);
         CheckResults results = new CheckResults();
-        new UnreachableHosts(4369, inspector, results)
+        new UnreachableHosts(inspector, results)
                 .check(peers, ClosedRelayPort.among(peers, inspector));
         return results.all();
     }

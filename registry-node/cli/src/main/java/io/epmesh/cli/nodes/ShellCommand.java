@@ -189,7 +189,9 @@ public final class ShellCommand implements Command {
         NodeRoute.Found route;
         try (SystemInspector inspector =
                 SystemInspector.withNodeCertificate(
-                        configuration.dataDir(), peer.timing().deadlines())) {
+                        session.address().getPort(),
+                        configuration.dataDir(),
+                        peer.timing().deadlines())) {
             PeerRoutes routes =
                     new PeerRoutes(
                             session.address(), node, cookie, inspector, peer.timing().session());

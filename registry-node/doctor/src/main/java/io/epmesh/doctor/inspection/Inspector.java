@@ -26,14 +26,17 @@ public interface Inspector extends EpmdResolution.Probes {
     /// How many mappings a check of the whole mesh reads.
     int NEWEST_MAPPINGS = 1_000;
 
+    /// The EPMD port of the peer, which is the same on all hosts.
+    int epmdPort();
+
     /// Identifies the program at a port of this host.
     PortOccupant atPort(int port);
 
-    /// Asks the peer at a port of this host for a node.
-    Optional<NodeEntry> lookup(int port, String node);
+    /// Asks the peer for a node.
+    Optional<NodeEntry> lookup(String node);
 
     /// Asks the peer where a node with the Erlang client would connect to reach a node.
-    Optional<InetSocketAddress> route(int port, String node);
+    Optional<InetSocketAddress> route(String node);
 
     /// Whether requests go to a peer in a container or on another host, instead of a local port.
     boolean hasRemotePeer();
@@ -41,8 +44,8 @@ public interface Inspector extends EpmdResolution.Probes {
     /// Whether requests go to the forwarded port of `EPMESH_VIA`.
     boolean isForwarded();
 
-    /// Asks the peer at a port of this host whether it has joined.
-    Readiness readiness(int port);
+    /// Asks the peer whether it has joined.
+    Readiness readiness();
 
     /// Asks a peer's name server for a host; empty if it does not know it.
     List<InetAddress> resolveAt(InetSocketAddress server, String host);
@@ -52,14 +55,14 @@ public interface Inspector extends EpmdResolution.Probes {
     /// @param dataDir of this host's peer
     Optional<InetAddress> aliasOf(String host, Path dataDir);
 
-    /// Asks the peer at a port of this host for the cuts in force.
-    List<RuleEntry> rules(int port);
+    /// Asks the peer for the cuts in force.
+    List<RuleEntry> rules();
 
-    /// Asks the peer at a port of this host for the [#NEWEST_MAPPINGS], and those with a conflict.
-    List<MappingEntry> mappings(int port);
+    /// Asks the peer for the [#NEWEST_MAPPINGS], and those with a conflict.
+    List<MappingEntry> mappings();
 
-    /// Asks the peer at a port of this host for the mappings of one name.
-    List<MappingEntry> mappings(int port, FullName node);
+    /// Asks the peer for the mappings of one name.
+    List<MappingEntry> mappings(FullName node);
 
     /// Whether an address belongs to this host.
     boolean isOwn(InetAddress address);
@@ -78,18 +81,18 @@ public interface Inspector extends EpmdResolution.Probes {
     /// The addresses that listen at a port of this host; none if the system does not say.
     List<InetAddress> bound(int port);
 
-    /// Asks the peer at a port of this host for the cables of all relays.
-    List<CableEntry> cables(int port);
+    /// Asks the peer for the cables of all relays.
+    List<CableEntry> cables();
 
     /// Attempts a TLS handshake with a peer's gossip port, with the mesh key if one is given.
     KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile);
 
-    /// Asks the peer at a port of this host for its names. Of the whole mesh, it may leave out the
-    /// names that have only a mapping.
-    List<NodeEntry> nodes(int port, Scope scope);
+    /// Asks the peer for its names. Of the whole mesh, it may leave out the names that have only a
+    /// mapping.
+    List<NodeEntry> nodes(Scope scope);
 
-    /// Asks the peer at a port of this host for the entries with one name part, on any host.
-    List<NodeEntry> nodesNamed(int port, String name);
+    /// Asks the peer for the entries with one name part, on any host.
+    List<NodeEntry> nodesNamed(String name);
 
     /// Detects whether a node uses TLS. The probe needs no certificate, and leaves no line in the
     /// node's log.
@@ -125,9 +128,8 @@ public interface Inspector extends EpmdResolution.Probes {
     /// The Erlang nodes of this host that are in another network namespace.
     List<Namespaces.Node> nodesElsewhere();
 
-    /// Whether the peer at a port of this host knows a node by that name, full or short, on any
-    /// host.
-    boolean isKnown(int port, String name);
+    /// Whether the peer knows a node by that name, full or short, on any host.
+    boolean isKnown(String name);
 
     /// The outcome of [#transport].
     enum Transport {

@@ -50,15 +50,15 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
-/// Inspects the real network and system. All methods block.
+/// Inspects the real network and system. All methods block. Only the thread that runs the checks
+/// may ask the peer.
 public final class SystemInspector implements Inspector, AutoCloseable {
     private static final InetAddress LOOPBACK = OwnAddresses.loopback();
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -74,6 +74,7 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     /// The version that nodes since OTP 23 speak.
     private static final int DISTRIBUTION_VERSION = 6;
 
+    private final int epmdPort;
     private final Optional<SslContext> nodeTls;
     private final DistributionHandshake handshake;
     private final Duration nodeTimeout;
@@ -81,26 +82,30 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     private final Duration sessionTimeout;
     private Optional<PeerAccess> peer = Optional.empty();
 
-    /// The two long lists, by port. Several checks read each, and a full mesh takes seconds to
-    /// list.
-    private final Map<Integer, List<MappingEntry>> mappings = new ConcurrentHashMap<>();
+    /// The two long lists. Several checks read each, and a full mesh takes seconds to list.
+    private @Nullable List<MappingEntry> mappings;
 
-    private final Map<Integer, List<NodeEntry>> meshNodes = new ConcurrentHashMap<>();
+    private @Nullable List<NodeEntry> meshNodes;
 
     /// An inspector that identifies only nodes with clear text.
-    public SystemInspector(Deadlines deadlines) {
-        this(Optional.empty(), deadlines);
+    public SystemInspector(int epmdPort, Deadlines deadlines) {
+        this(epmdPort, Optional.empty(), deadlines);
     }
 
-    private SystemInspector(Optional<SslContext> nodeTls, Deadlines deadlines) {
+    private SystemInspector(int epmdPort, Optional<SslContext> nodeTls, Deadlines deadlines) {
         this(
+                epmdPort,
                 nodeTls,
                 deadlines,
                 new DistributionHandshake(deadlines.of(HANDSHAKE_TIMEOUT), () -> nodeTls));
     }
 
     SystemInspector(
-            Optional<SslContext> nodeTls, Deadlines deadlines, DistributionHandshake handshake) {
+            int epmdPort,
+            Optional<SslContext> nodeTls,
+            Deadlines deadlines,
+            DistributionHandshake handshake) {
+        this.epmdPort = epmdPort;
         timeout = deadlines.of(TIMEOUT);
         sessionTimeout = deadlines.of("session", MeshClient.TIMEOUT);
         this.nodeTls = nodeTls;
@@ -109,19 +114,25 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     /// An inspector that uses the node certificate in a data directory, if this user can read one.
-    public static SystemInspector withNodeCertificate(Path dataDir, Deadlines deadlines) {
+    public static SystemInspector withNodeCertificate(
+            int epmdPort, Path dataDir, Deadlines deadlines) {
         try {
             return new SystemInspector(
-                    Optional.of(new TlsFiles(dataDir).read().forClient()), deadlines);
+                    epmdPort, Optional.of(new TlsFiles(dataDir).read().forClient()), deadlines);
         } catch (IOException noCertificate) {
             // Most hosts have no node certificate. Its absence is reported only if a node uses TLS.
-            return new SystemInspector(deadlines);
+            return new SystemInspector(epmdPort, deadlines);
         }
     }
 
     /// Sends all requests to this peer, instead of to a port of this host.
     public void use(PeerAccess access) {
         peer = Optional.of(access);
+    }
+
+    @Override
+    public int epmdPort() {
+        return epmdPort;
     }
 
     @Override
@@ -155,13 +166,13 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
-    public Optional<NodeEntry> lookup(int port, String node) {
-        return query(port, client -> client.lookup(node));
+    public Optional<NodeEntry> lookup(String node) {
+        return query(client -> client.lookup(node));
     }
 
     @Override
-    public Optional<InetSocketAddress> route(int port, String node) {
-        Optional<Endpoint> route = query(port, client -> new RelayClient(client).route(node));
+    public Optional<InetSocketAddress> route(String node) {
+        Optional<Endpoint> route = query(client -> new RelayClient(client).route(node));
         return route.flatMap(to -> peer.flatMap(it -> it.forward(node, to)))
                 .or(() -> route.map(to -> new InetSocketAddress(to.address(), to.port())))
                 .filter(it -> !it.isUnresolved());
@@ -178,15 +189,15 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
-    public Readiness readiness(int port) {
-        return query(port, client -> client.readiness(Optional.empty()));
+    public Readiness readiness() {
+        return query(client -> client.readiness(Optional.empty()));
     }
 
     @Override
-    public boolean isKnown(int port, String name) {
+    public boolean isKnown(String name) {
         return name.contains("@")
-                ? query(port, client -> client.lookup(name).isPresent())
-                : !nodesNamed(port, name).isEmpty();
+                ? query(client -> client.lookup(name).isPresent())
+                : !nodesNamed(name).isEmpty();
     }
 
     @Override
@@ -239,30 +250,30 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
-    public List<RuleEntry> rules(int port) {
-        return query(port, client -> SortedRules.of(new RelayClient(client).cables().rules()));
+    public List<RuleEntry> rules() {
+        return query(client -> SortedRules.of(new RelayClient(client).cables().rules()));
     }
 
     @Override
-    public List<MappingEntry> mappings(int port) {
-        var newest = new MappingCalls.Query(Optional.empty(), NEWEST_MAPPINGS);
-        return mappings.computeIfAbsent(port, _ -> listMappings(port, newest));
+    public List<MappingEntry> mappings() {
+        if (mappings == null) {
+            mappings = listMappings(new MappingCalls.Query(Optional.empty(), NEWEST_MAPPINGS));
+        }
+        return mappings;
     }
 
     @Override
-    public List<MappingEntry> mappings(int port, FullName node) {
-        return listMappings(port, new MappingCalls.Query(Optional.of(node.toString()), 0)).stream()
+    public List<MappingEntry> mappings(FullName node) {
+        return listMappings(new MappingCalls.Query(Optional.of(node.toString()), 0)).stream()
                 .filter(it -> it.node().equals(node)) // COMPAT(0.10.0): its peers list all
                 .toList();
     }
 
-    private List<MappingEntry> listMappings(int port, MappingCalls.Query wanted) {
-        return query(
-                port,
-                client -> {
-                    client.extendDeadline();
-                    return client.list(MappingCalls.LIST, wanted);
-                });
+    private List<MappingEntry> listMappings(MappingCalls.Query wanted) {
+        return query(client -> {
+            client.extendDeadline();
+            return client.list(MappingCalls.LIST, wanted);
+        });
     }
 
     @Override
@@ -308,8 +319,8 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
-    public List<CableEntry> cables(int port) {
-        return query(port, client -> new RelayClient(client).cables().cables());
+    public List<CableEntry> cables() {
+        return query(client -> new RelayClient(client).cables().cables());
     }
 
     @Override
@@ -332,25 +343,29 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
-    public List<NodeEntry> nodes(int port, Scope scope) {
+    public List<NodeEntry> nodes(Scope scope) {
         if (scope == Scope.LOCAL) {
-            return listNodes(port, new NameCalls.Query(scope, Optional.empty()));
+            return listNodes(new NameCalls.Query(scope, Optional.empty()));
         }
-        var registered = new Selection(List.of(), Optional.of(Selection.ANY_PEER));
-        var wanted = new NameCalls.Query(scope, Optional.empty(), Optional.of(registered));
-        return meshNodes.computeIfAbsent(port, _ -> listNodes(port, wanted));
+        if (meshNodes == null) {
+            var registered = new Selection(List.of(), Optional.of(Selection.ANY_PEER));
+            meshNodes =
+                    listNodes(
+                            new NameCalls.Query(scope, Optional.empty(), Optional.of(registered)));
+        }
+        return meshNodes;
     }
 
     @Override
-    public List<NodeEntry> nodesNamed(int port, String name) {
-        return listNodes(port, new NameCalls.Query(Scope.MESH, Optional.of(name + "@*"))).stream()
+    public List<NodeEntry> nodesNamed(String name) {
+        return listNodes(new NameCalls.Query(Scope.MESH, Optional.of(name + "@*"))).stream()
                 .filter(it -> it.node().name().equals(name)) // a name may have a wildcard
                 .toList();
     }
 
-    private List<NodeEntry> listNodes(int port, NameCalls.Query wanted) {
+    private List<NodeEntry> listNodes(NameCalls.Query wanted) {
         return NaturalOrder.byNode(
-                query(port, client -> client.list(NameCalls.LIST, wanted)), NodeEntry::node);
+                query(client -> client.list(NameCalls.LIST, wanted)), NodeEntry::node);
     }
 
     @Override
@@ -460,8 +475,8 @@ public final class SystemInspector implements Inspector, AutoCloseable {
                 : MeshClient.connect(LOOPBACK.getHostAddress(), port, sessionTimeout);
     }
 
-    private <T> T query(int port, Query<T> query) {
-        try (MeshClient client = session(port)) {
+    private <T> T query(Query<T> query) {
+        try (MeshClient client = session(epmdPort)) {
             return query.run(client);
         } catch (MeshClientException e) {
             throw new QueryException(String.valueOf(e.getMessage()));

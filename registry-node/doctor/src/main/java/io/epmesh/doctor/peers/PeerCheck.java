@@ -219,7 +219,7 @@ public record PeerCheck(Configuration configuration, Inspector inspector, CheckR
                 .forEach(it -> results.wrong("version", it, SoftwareVersion.UPGRADE_ADVICE));
         OtherKeys.reportNonMembers(others, peer.status(), results);
         DuplicateHostNames.check(peer.peers(), results);
-        new PeerNetworks(configuration.epmd().port(), inspector, results).check(peer.peers());
+        new PeerNetworks(inspector, results).check(peer.peers());
         peer.self()
                 .ifPresent(self ->
                         checkAdvertised(self, others.stream().anyMatch(PeerCheck::isRemote)));

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// Erlang client dials. Nodes with and without the client may then use different networks. The
 /// check covers the names of other peers, and the host parts of their nodes. Local nodes are left
 /// out, because the client reaches them where they listen.
-record PeerNetworks(int epmdPort, Inspector inspector, CheckResults results) {
+record PeerNetworks(Inspector inspector, CheckResults results) {
     private static final String STEP = "network";
     private static final int THREADS = 16;
     private static final int SECONDS = 3;
@@ -41,7 +41,7 @@ record PeerNetworks(int epmdPort, Inspector inspector, CheckResults results) {
                                         && !peer.advertise().isEmpty())
                         .toList();
         if (!others.isEmpty()) {
-            results.attempt(STEP, () -> check(others, inspector.nodes(epmdPort, Scope.MESH)));
+            results.attempt(STEP, () -> check(others, inspector.nodes(Scope.MESH)));
         }
     }
 

@@ -70,17 +70,22 @@ public final class FakeInspector implements Inspector {
     }
 
     @Override
+    public int epmdPort() {
+        return 4369;
+    }
+
+    @Override
     public PortOccupant atPort(int port) {
         return atPort;
     }
 
     @Override
-    public Optional<NodeEntry> lookup(int port, String node) {
+    public Optional<NodeEntry> lookup(String node) {
         return answer(Optional.ofNullable(nodes.get(node)));
     }
 
     @Override
-    public Optional<InetSocketAddress> route(int port, String node) {
+    public Optional<InetSocketAddress> route(String node) {
         Optional<InetSocketAddress> direct =
                 Optional.ofNullable(nodes.get(node)).map(it -> at(it.address(), it.port()));
         return Optional.ofNullable(routes.get(node)).or(() -> direct);
@@ -97,7 +102,7 @@ public final class FakeInspector implements Inspector {
     }
 
     @Override
-    public Readiness readiness(int port) {
+    public Readiness readiness() {
         return readiness;
     }
 
@@ -122,7 +127,7 @@ public final class FakeInspector implements Inspector {
     }
 
     @Override
-    public boolean isKnown(int port, String name) {
+    public boolean isKnown(String name) {
         return nodes.keySet().stream()
                 .anyMatch(node -> node.equals(name) || node.startsWith(name + "@"));
     }
@@ -147,12 +152,12 @@ public final class FakeInspector implements Inspector {
     }
 
     @Override
-    public List<RuleEntry> rules(int port) {
+    public List<RuleEntry> rules() {
         return answer(rules);
     }
 
     @Override
-    public List<MappingEntry> mappings(int port) {
+    public List<MappingEntry> mappings() {
         return answer(mappings);
     }
 
@@ -183,20 +188,18 @@ public final class FakeInspector implements Inspector {
     }
 
     @Override
-    public List<NodeEntry> nodes(int port, Scope scope) {
+    public List<NodeEntry> nodes(Scope scope) {
         return answer(listed.getOrDefault(scope, List.of()));
     }
 
     @Override
-    public List<MappingEntry> mappings(int port, FullName node) {
-        return mappings(port).stream().filter(it -> it.node().equals(node)).toList();
+    public List<MappingEntry> mappings(FullName node) {
+        return mappings().stream().filter(it -> it.node().equals(node)).toList();
     }
 
     @Override
-    public List<NodeEntry> nodesNamed(int port, String name) {
-        return nodes(port, Scope.MESH).stream()
-                .filter(it -> it.node().name().equals(name))
-                .toList();
+    public List<NodeEntry> nodesNamed(String name) {
+        return nodes(Scope.MESH).stream().filter(it -> it.node().name().equals(name)).toList();
     }
 
     private <T> T answer(T value) {
@@ -255,7 +258,7 @@ public final class FakeInspector implements Inspector {
     }
 
     @Override
-    public List<CableEntry> cables(int port) {
+    public List<CableEntry> cables() {
         return List.of();
     }
 }

@@ -43,7 +43,7 @@ class SystemInspectorTest {
 
     @TempDir private Path directory;
 
-    private final SystemInspector inspector = new SystemInspector(_ -> HANG);
+    private final SystemInspector inspector = new SystemInspector(0, _ -> HANG);
 
     @AfterEach
     void close() {
@@ -80,12 +80,13 @@ class SystemInspectorTest {
                                                 .alive(
                                                         new NodeName("a"),
                                                         PortInfo.ofErlangNode(9_100)))
-                                .connection()) {
-            await().alias("a is shown").until(() -> inspector.isKnown(peer.epmdPort(), "a@h1"));
-            assertThat(inspector.isKnown(peer.epmdPort(), "a")).isTrue();
-            assertThat(inspector.isKnown(peer.epmdPort(), "b")).isFalse();
-            assertThat(inspector.isKnown(peer.epmdPort(), "no name")).isFalse();
-            assertThat(inspector.lookup(peer.epmdPort(), "a@h1")).isPresent();
+                                .connection();
+                SystemInspector ofPeer = new SystemInspector(peer.epmdPort(), _ -> HANG)) {
+            await().alias("a is shown").until(() -> ofPeer.isKnown("a@h1"));
+            assertThat(ofPeer.isKnown("a")).isTrue();
+            assertThat(ofPeer.isKnown("b")).isFalse();
+            assertThat(ofPeer.isKnown("no name")).isFalse();
+            assertThat(ofPeer.lookup("a@h1")).isPresent();
             assertThat(inspector.atPort(peer.epmdPort()))
                     .isInstanceOfSatisfying(
                             PortOccupant.Peer.class,
@@ -110,8 +111,10 @@ class SystemInspectorTest {
         assertThat(inspector.connect(address))
                 .hasValueSatisfying(it -> assertThat(it).isNotBlank());
         assertThat(inspector.identify(address)).isInstanceOf(HandshakeResult.Refused.class);
-        assertThatThrownBy(() -> inspector.lookup(port, "a@h1")).isInstanceOf(QueryException.class);
-        assertThatThrownBy(() -> inspector.isKnown(port, "a")).isInstanceOf(QueryException.class);
+        try (SystemInspector ofPort = new SystemInspector(port, _ -> HANG)) {
+            assertThatThrownBy(() -> ofPort.lookup("a@h1")).isInstanceOf(QueryException.class);
+            assertThatThrownBy(() -> ofPort.isKnown("a")).isInstanceOf(QueryException.class);
+        }
     }
 
     @Test
@@ -138,7 +141,8 @@ class SystemInspectorTest {
                     graceBegun.complete(null);
                     return new CompletableFuture<>();
                 });
-        try (SystemInspector timed = new SystemInspector(Optional.empty(), _ -> HANG, handshake);
+        try (SystemInspector timed =
+                        new SystemInspector(0, Optional.empty(), _ -> HANG, handshake);
                 ServerSocket node = new ServerSocket(0, 50, LOOPBACK)) {
             InetSocketAddress address = new InetSocketAddress(LOOPBACK, node.getLocalPort());
             CompletableFuture<HandshakeResult> result =
@@ -165,10 +169,12 @@ class SystemInspectorTest {
         Duration netSetupTime = Duration.ofSeconds(7);
         InetAddress other = InetAddress.ofLiteral("127.0.0.2");
         try (SystemInspector timed =
-                        new SystemInspector(usual ->
-                                usual.equals(netSetupTime)
-                                        ? Duration.ofMillis(1)
-                                        : HANG.multipliedBy(2));
+                        new SystemInspector(
+                                0,
+                                usual ->
+                                        usual.equals(netSetupTime)
+                                                ? Duration.ofMillis(1)
+                                                : HANG.multipliedBy(2));
                 ServerSocket silent = new ServerSocket(0, 50, other)) {
             InetSocketAddress epmd = new InetSocketAddress(other, silent.getLocalPort());
 
