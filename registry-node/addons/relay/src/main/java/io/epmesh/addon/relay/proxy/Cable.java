@@ -43,18 +43,6 @@ import org.jspecify.annotations.Nullable;
 /// unplugged network, so it even hides from one node that the other has closed. The cable is then
 /// reset when the stall ends. [CableState] has the states and their transitions.
 final class Cable {
-    /// Callbacks to the object that manages all cables of a relay.
-    interface Owner {
-        /// The cable is about to be reset, because its traffic failed the handshake or TLS check.
-        void refused(Cable cable, Refusal why);
-
-        /// Frees buffer memory, because all cables together have exceeded the hard limit.
-        void makeRoom();
-
-        /// The cable has ended and released its buffers. Called once.
-        void ended(Cable cable);
-    }
-
     private static final Logger LOG = System.getLogger(Cable.class.getName());
 
     private static final long NOTICE_SECONDS = 5;
@@ -65,7 +53,7 @@ final class Cable {
     private final Policy.Span span;
     private final long since = System.nanoTime();
     private final Consumer<Cable> startConnect;
-    private final Owner owner;
+    private final Cables owner;
     private final Channel sourceEnd;
     private final HeldBytes held;
     private final Direction toTarget;
@@ -94,7 +82,7 @@ final class Cable {
             Treatment treatment,
             HeldBytes held,
             Consumer<Cable> startConnect,
-            Owner owner) {
+            Cables owner) {
         this.id = id;
         this.source = source;
         this.target = target;

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 
 /// All cables (relayed connections) of a relay, and the policy that decides whether each is open,
 /// delayed, stalled or reset. Confined to the event loop.
-final class Cables implements Cable.Owner {
+final class Cables {
     private final int limit;
     private final Map<Long, Cable> cables = new LinkedHashMap<>();
     private final HeldBytes held;
@@ -81,15 +81,14 @@ final class Cables implements Cable.Owner {
         return Optional.of(cable);
     }
 
-    @Override
-    public void refused(Cable cable, Gatekeeper.Refusal why) {
+    /// The cable is about to be reset, because its traffic failed the handshake or TLS check.
+    void refused(Cable cable, Gatekeeper.Refusal why) {
         keeper.refused(cable.source(), cable.target(), why);
     }
 
-    /// Frees memory by resetting the cable that buffers the most data, typically because its
-    /// receiver has stopped reading.
-    @Override
-    public void makeRoom() {
+    /// Frees memory above the hard limit, by resetting the cable that buffers the most data,
+    /// typically because its receiver has stopped reading.
+    void makeRoom() {
         cables.values().stream()
                 .max(Comparator.comparingLong(Cable::heldBytes))
                 .ifPresent(cable -> {
@@ -100,8 +99,8 @@ final class Cables implements Cable.Owner {
                 });
     }
 
-    @Override
-    public void ended(Cable cable) {
+    /// The cable has ended and released its buffers. Called once.
+    void ended(Cable cable) {
         cables.remove(cable.id());
     }
 
