@@ -8,7 +8,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The open listeners, each of which leads to one node. Owned by the event loop.
@@ -91,20 +91,16 @@ final class CableListeners {
                         .childHandler(new Accepted(spec))
                         .bind(new InetSocketAddress(spec.listenOn(), port));
         listener.channel = binding.channel();
-        binding.addListener(
-                (ChannelFutureListener)
-                        bound -> {
-                            if (bound.isSuccess()) {
-                                listener.opened.complete(new OpenResult.Opened(port(bound)));
-                            } else if (port < spec.ports().last()
-                                    && listeners.get(spec) == listener) {
-                                bind(spec, listener, port + 1);
-                            } else {
-                                listeners.remove(spec, listener);
-                                listener.opened.complete(
-                                        new OpenResult.Refused(refusal(spec, bound.cause())));
-                            }
-                        });
+        binding.addListener(bound -> {
+            if (bound.isSuccess()) {
+                listener.opened.complete(new OpenResult.Opened(port(binding)));
+            } else if (port < spec.ports().last() && listeners.get(spec) == listener) {
+                bind(spec, listener, port + 1);
+            } else {
+                listeners.remove(spec, listener);
+                listener.opened.complete(new OpenResult.Refused(refusal(spec, bound.cause())));
+            }
+        });
     }
 
     private static String refusal(ListenerSpec spec, Throwable cause) {
@@ -142,15 +138,12 @@ final class CableListeners {
         listeners.clear();
     }
 
-    private CompletionStage<Optional<String>> source(
-            InetSocketAddress client, InetSocketAddress server) {
-        Optional<InetSocketAddress> elsewhere = sources.relayOf(client.getAddress());
-        if (elsewhere.isEmpty()) {
-            return sources.find(client, server);
-        }
-        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
-        trunks.findSource(elsewhere.get(), new TrunkRequest.FindSource(client, server), answer);
-        return answer;
+    private CompletionStage<Optional<String>> source(Channel channel) {
+        InetSocketAddress client = (InetSocketAddress) channel.remoteAddress();
+        InetSocketAddress server = (InetSocketAddress) channel.localAddress();
+        return sources.relayOf(client.getAddress())
+                .map(trunk -> trunks.findSource(trunk, new TrunkRequest.FindSource(client, server)))
+                .orElseGet(() -> sources.find(client, server));
     }
 
     static Optional<String> bug(Throwable thrown) {
@@ -196,9 +189,7 @@ final class CableListeners {
         private void find(Channel channel, ByteBuf bytes) {
             channel.config().setAutoRead(false);
             channel.pipeline().addLast(new BeforeCable());
-            source(
-                            (InetSocketAddress) channel.remoteAddress(),
-                            (InetSocketAddress) channel.localAddress())
+            source(channel)
                     .exceptionally(CableListeners::bug)
                     .thenAcceptAsync(
                             found -> {
@@ -218,17 +209,14 @@ final class CableListeners {
 
         private void addRead(Channel channel, String source, ByteBuf bytes) {
             channel.config().setAutoRead(false);
+            Consumer<Cable> connect =
+                    connector.to(spec.destination(), ConnectMode.PLAIN, new Silent());
             cables.add(
                             channel,
                             source,
                             spec.target(),
                             ListenerSpec.span(spec.destination()),
-                            cable ->
-                                    connector.connect(
-                                            cable,
-                                            spec.destination(),
-                                            ConnectMode.PLAIN,
-                                            new Silent()))
+                            connect)
                     .ifPresentOrElse(
                             cable -> {
                                 cable.recordNotResumable(spec.notResumableReason());

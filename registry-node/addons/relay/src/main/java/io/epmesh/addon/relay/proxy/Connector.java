@@ -9,10 +9,10 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Connects new cables to their target nodes, either directly or through a trunk to another host's
@@ -80,31 +81,40 @@ final class Connector {
         this.deadlines = limits.deadlines();
     }
 
-    /// How long a stream port may take to answer.
-    Duration callTimeout() {
-        return deadlines.of(CALL_TIMEOUT);
+    /// {@return the action that starts connecting a cable to `destination`}
+    Consumer<Cable> to(Target destination, ConnectMode mode, Listener listener) {
+        return cable -> new Dialling(cable, mode, listener).connect(destination);
     }
 
-    void connect(Cable cable, Target destination, ConnectMode mode, Listener listener) {
-        switch (destination) {
-            case Target.Direct direct when mode == ConnectMode.OPEN_STREAM && needsCheck(direct) ->
-                    dial(
-                            cable,
-                            direct.addresses().iterator(),
-                            listener,
-                            (channel, _) -> {
-                                var _ = channel.close();
-                                stream(cable, direct, mode, listener);
-                            });
-            case Target.Direct direct
-                    when mode != ConnectMode.PLAIN && direct.streams().isPresent() ->
-                    stream(cable, direct, mode, listener);
-            case Target.Direct direct
-                    when mode == ConnectMode.OPEN_STREAM && direct.later().isPresent() ->
-                    awaitReregistration(cable, direct, deadlines.of(REREGISTER_TIMEOUT), listener);
-            case Target.Direct direct -> withoutStream(cable, direct, mode, listener);
-            case Target.ViaTrunk(InetSocketAddress trunk) -> viaTrunk(cable, trunk, mode, listener);
-        }
+    /// Checks whether the node's client answers at its stream port.
+    void probe(StreamPort port, Consumer<StreamCall.Result> done) {
+        probe(port, deadlines.of(CALL_TIMEOUT), done);
+    }
+
+    private void probe(StreamPort port, Duration timeout, Consumer<StreamCall.Result> done) {
+        StreamCall.start(
+                bootstrap,
+                port,
+                StreamCall.Greeting.ALIVE,
+                timeout,
+                (result, channel) -> {
+                    if (result == StreamCall.Result.ACCEPTED) {
+                        var _ = channel.close();
+                    }
+                    done.accept(result);
+                });
+    }
+
+    /// The handler for the connection of a node with a stream.
+    ///
+    /// @param node called when the connection breaks. A node whose stream port is unknown counts as
+    ///   silent
+    StreamEnd endOf(Supplier<Optional<StreamPort>> node) {
+        return new StreamEnd(done ->
+                node.get()
+                        .ifPresentOrElse(
+                                port -> probe(port, PROBE_TIMEOUT, done),
+                                () -> done.accept(StreamCall.Result.SILENT)));
     }
 
     /// Whether the caller may not use this host's loopback, and the node is on this host. Its
@@ -119,81 +129,6 @@ final class Connector {
                         .isPresent();
     }
 
-    /// Polls for up to `left` until the target has registered with its restarted peer, so that a
-    /// stream can be opened. Connecting at once would give a plain cable, which would not survive
-    /// the peer's next restart.
-    private void awaitReregistration(
-            Cable cable, Target.Direct before, Duration left, Listener listener) {
-        Target.Direct destination = before.later().orElseThrow().get();
-        if (destination.later().isEmpty()) {
-            connect(cable, destination, ConnectMode.OPEN_STREAM, listener);
-        } else if (!left.isPositive() || cable.isOver()) {
-            cable.recordNotResumable(NotResumableReason.TARGET_PEER_AWAY);
-            withoutStream(cable, destination, ConnectMode.OPEN_STREAM, listener);
-        } else {
-            var _ =
-                    cable.sourceEnd()
-                            .eventLoop()
-                            .schedule(
-                                    () ->
-                                            awaitReregistration(
-                                                    cable,
-                                                    destination,
-                                                    left.minus(REREGISTER_POLL),
-                                                    listener),
-                                    REREGISTER_POLL.toNanos(),
-                                    TimeUnit.NANOSECONDS);
-        }
-    }
-
-    /// Creates a probe that checks whether the node's client still answers at its stream port.
-    StreamEnd.Probe probe(StreamPort port, Duration timeout) {
-        return asker ->
-                StreamCall.start(
-                        bootstrap,
-                        port,
-                        StreamCall.Greeting.ALIVE,
-                        timeout,
-                        (result, channel) -> {
-                            if (result == StreamCall.Result.ACCEPTED) {
-                                var _ = channel.close();
-                            }
-                            asker.accept(result);
-                        });
-    }
-
-    /// The handler for the connection of a node with a stream.
-    ///
-    /// @param node called when the connection breaks
-    StreamEnd endOf(Supplier<Optional<StreamPort>> node) {
-        return new StreamEnd(result ->
-                node.get()
-                        .map(it -> probe(it, PROBE_TIMEOUT))
-                        .orElse(StreamEnd.Probe.NONE)
-                        .ask(result));
-    }
-
-    private void stream(
-            Cable cable, Target.Direct destination, ConnectMode mode, Listener listener) {
-        StreamCall.start(
-                bootstrap,
-                destination.streams().orElseThrow(),
-                mode == ConnectMode.OPEN_STREAM
-                        ? StreamCall.Greeting.OPEN
-                        : StreamCall.Greeting.RESUME,
-                callTimeout(),
-                (result, channel) -> {
-                    if (result == StreamCall.Result.ACCEPTED) {
-                        cable.carryStream();
-                        channel.pipeline().addLast(endOf(destination::streams));
-                        join(cable, channel, listener, Connector::alwaysAllowTls);
-                    } else {
-                        cable.recordNotResumable(notResumableReason(result));
-                        withoutStream(cable, destination, mode, listener);
-                    }
-                });
-    }
-
     private static NotResumableReason notResumableReason(StreamCall.Result result) {
         return switch (result) {
             case ACCEPTED -> NotResumableReason.UNKNOWN;
@@ -203,137 +138,177 @@ final class Connector {
         };
     }
 
-    private void withoutStream(
-            Cable cable, Target.Direct destination, ConnectMode mode, Listener listener) {
-        if (mode == ConnectMode.RESUME_STREAM) {
-            fail(cable, TrunkAnswer.NOT_REACHED, listener);
-        } else if (!cable.isOver()) {
-            if (mode == ConnectMode.OPEN_STREAM) {
-                cable.recordNotResumable(NotResumableReason.TARGET_WITHOUT_PORT);
-            }
-            dial(
-                    cable,
-                    destination.addresses().iterator(),
-                    listener,
-                    (channel, address) ->
-                            join(
-                                    cable,
-                                    channel,
-                                    listener,
-                                    () -> keeper.allowsTls(cable.target(), address)));
-        }
-    }
-
-    private void dial(
-            Cable cable,
-            Iterator<InetSocketAddress> addresses,
-            Listener listener,
-            BiConsumer<Channel, InetSocketAddress> connected) {
-        InetSocketAddress address = addresses.next();
-        ChannelFuture connecting =
-                bootstrap.clone().handler(new ChannelInboundHandlerAdapter()).connect(address);
-        connecting.addListener(
-                (ChannelFutureListener)
-                        future -> {
-                            if (future.isSuccess()) {
-                                connected.accept(future.channel(), address);
-                            } else if (addresses.hasNext() && !cable.isOver()) {
-                                dial(cable, addresses, listener, connected);
-                            } else {
-                                fail(cable, TrunkAnswer.NOT_REACHED, listener);
-                            }
-                        });
-    }
-
-    private void viaTrunk(
-            Cable cable, InetSocketAddress trunk, ConnectMode mode, Listener listener) {
-        TrunkRequest.Join request = new TrunkRequest.Join(cable.source(), cable.target(), mode);
-        Supplier<ChannelHandler> answer = () -> new Answered(cable, mode, listener);
-        Runnable refuse = () -> fail(cable, TrunkAnswer.NOT_REACHED, listener);
-        Runnable delayed = () -> listener.delayed(cable);
-        if (mode == ConnectMode.RESUME_STREAM) {
-            Supplier<TrunkClient.Progress> call =
-                    () -> trunks.call(trunk, request, resumeTimeout, answer, delayed, refuse);
-            resumptions.add(trunk, request, new ResumeQueue.Attempt(call, refuse));
-        } else {
-            Duration timeout = deadlines.of(JOIN_TIMEOUT);
-            var _ = trunks.call(trunk, request, timeout, answer, delayed, refuse);
-        }
-    }
-
-    private static void join(
-            Cable cable,
-            Channel channel,
-            Listener listener,
-            Supplier<CompletionStage<Boolean>> allowsTls) {
-        if (cable.isOver()) {
-            Cable.abort(channel);
-            return;
-        }
-        channel.pipeline().addLast(new CableEnd(cable));
-        listener.joining(cable);
-        cable.join(channel, allowsTls);
-    }
-
     /// Allows TLS without a local check. For a trunk, the remote relay does the check. For a stream
     /// none is needed, because a stream port leads only to its own node.
     private static CompletionStage<Boolean> alwaysAllowTls() {
         return CompletableFuture.completedFuture(true);
     }
 
-    private static void fail(Cable cable, TrunkAnswer why, Listener listener) {
-        if (!cable.isOver()) {
-            listener.failed(cable, why);
-        }
-    }
-
-    /// Reads the other relay's answer.
-    private static final class Answered extends ChannelInboundHandlerAdapter {
+    /// Connects one cable.
+    private final class Dialling {
         private final Cable cable;
         private final ConnectMode mode;
         private final Listener listener;
 
-        Answered(Cable cable, ConnectMode mode, Listener listener) {
+        Dialling(Cable cable, ConnectMode mode, Listener listener) {
             this.cable = cable;
             this.mode = mode;
             this.listener = listener;
         }
 
-        private void refused(byte code) {
-            if (mode == ConnectMode.RESUME_STREAM && code == TrunkAnswer.ENDED.code()) {
-                fail(cable, TrunkAnswer.ENDED, listener);
-            } else {
-                fail(cable, TrunkAnswer.NOT_REACHED, listener);
+        void connect(Target destination) {
+            switch (destination) {
+                case Target.Direct direct
+                        when mode == ConnectMode.OPEN_STREAM && needsCheck(direct) ->
+                        dial(
+                                direct.addresses().iterator(),
+                                (channel, _) -> {
+                                    var _ = channel.close();
+                                    stream(direct);
+                                });
+                case Target.Direct direct
+                        when mode != ConnectMode.PLAIN && direct.streams().isPresent() ->
+                        stream(direct);
+                case Target.Direct direct
+                        when mode == ConnectMode.OPEN_STREAM && direct.later().isPresent() ->
+                        awaitReregistration(direct, deadlines.of(REREGISTER_TIMEOUT));
+                case Target.Direct direct -> withoutStream(direct);
+                case Target.ViaTrunk(InetSocketAddress trunk) -> viaTrunk(trunk);
             }
         }
 
-        @Override
-        public void channelRead(ChannelHandlerContext context, Object message) {
-            ByteBuf bytes = (ByteBuf) message;
-            byte code = bytes.readByte();
-            if (code == TrunkAnswer.STREAM.code() && mode != ConnectMode.PLAIN) {
-                cable.carryStream();
-            } else if (code != TrunkAnswer.JOINED.code()) {
-                bytes.release();
-                var _ = context.close();
-                refused(code);
+        /// Polls for up to `left` until the target has registered with its restarted peer, so that
+        /// a stream can be opened. Connecting at once would give a plain cable, which would not
+        /// survive the peer's next restart.
+        private void awaitReregistration(Target.Direct before, Duration left) {
+            Target.Direct destination = before.later().orElseThrow().get();
+            if (destination.later().isEmpty()) {
+                connect(destination);
+            } else if (!left.isPositive() || cable.isOver()) {
+                cable.recordNotResumable(NotResumableReason.TARGET_PEER_AWAY);
+                withoutStream(destination);
+            } else {
+                Runnable again =
+                        () -> awaitReregistration(destination, left.minus(REREGISTER_POLL));
+                EventLoop loop = cable.sourceEnd().eventLoop();
+                var _ = loop.schedule(again, REREGISTER_POLL.toNanos(), TimeUnit.NANOSECONDS);
+            }
+        }
+
+        private void stream(Target.Direct destination) {
+            StreamCall.start(
+                    bootstrap,
+                    destination.streams().orElseThrow(),
+                    mode == ConnectMode.OPEN_STREAM
+                            ? StreamCall.Greeting.OPEN
+                            : StreamCall.Greeting.RESUME,
+                    deadlines.of(CALL_TIMEOUT),
+                    (result, channel) -> {
+                        if (result == StreamCall.Result.ACCEPTED) {
+                            cable.carryStream();
+                            channel.pipeline().addLast(endOf(destination::streams));
+                            join(channel, Connector::alwaysAllowTls);
+                        } else {
+                            cable.recordNotResumable(notResumableReason(result));
+                            withoutStream(destination);
+                        }
+                    });
+        }
+
+        private void withoutStream(Target.Direct destination) {
+            if (mode == ConnectMode.RESUME_STREAM) {
+                fail(TrunkAnswer.NOT_REACHED);
+            } else if (!cable.isOver()) {
+                if (mode == ConnectMode.OPEN_STREAM) {
+                    cable.recordNotResumable(NotResumableReason.TARGET_WITHOUT_PORT);
+                }
+                dial(
+                        destination.addresses().iterator(),
+                        (channel, address) ->
+                                join(channel, () -> keeper.allowsTls(cable.target(), address)));
+            }
+        }
+
+        private void dial(
+                Iterator<InetSocketAddress> addresses,
+                BiConsumer<Channel, InetSocketAddress> connected) {
+            InetSocketAddress address = addresses.next();
+            ChannelFuture connecting =
+                    bootstrap.clone().handler(new ChannelInboundHandlerAdapter()).connect(address);
+            connecting.addListener(future -> {
+                if (future.isSuccess()) {
+                    connected.accept(connecting.channel(), address);
+                } else if (addresses.hasNext() && !cable.isOver()) {
+                    dial(addresses, connected);
+                } else {
+                    fail(TrunkAnswer.NOT_REACHED);
+                }
+            });
+        }
+
+        private void viaTrunk(InetSocketAddress trunk) {
+            TrunkRequest.Join request = new TrunkRequest.Join(cable.source(), cable.target(), mode);
+            Supplier<ChannelHandler> answer = Answered::new;
+            Runnable refuse = () -> fail(TrunkAnswer.NOT_REACHED);
+            Runnable delayed = () -> listener.delayed(cable);
+            if (mode == ConnectMode.RESUME_STREAM) {
+                Supplier<TrunkClient.Progress> call =
+                        () -> trunks.call(trunk, request, resumeTimeout, answer, delayed, refuse);
+                resumptions.add(trunk, request, new ResumeQueue.Attempt(call, refuse));
+            } else {
+                Duration timeout = deadlines.of(JOIN_TIMEOUT);
+                var _ = trunks.call(trunk, request, timeout, answer, delayed, refuse);
+            }
+        }
+
+        private void join(Channel channel, Supplier<CompletionStage<Boolean>> allowsTls) {
+            if (cable.isOver()) {
+                Cable.abort(channel);
                 return;
             }
-            Channel channel = context.channel();
-            channel.pipeline().remove(Deadline.class);
-            channel.pipeline().addLast(TrunkFrames.of(cable));
-            join(cable, channel, listener, Connector::alwaysAllowTls);
-            if (bytes.isReadable()) {
-                context.fireChannelRead(bytes); // the target sent data at once
-            } else {
-                bytes.release();
-            }
-            channel.pipeline().remove(this);
+            channel.pipeline().addLast(new CableEnd(cable));
+            listener.joining(cable);
+            cable.join(channel, allowsTls);
         }
 
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var _ = context.close();
+        private void fail(TrunkAnswer why) {
+            if (!cable.isOver()) {
+                listener.failed(cable, why);
+            }
+        }
+
+        /// Reads the other relay's answer.
+        private final class Answered extends ChannelInboundHandlerAdapter {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                ByteBuf bytes = (ByteBuf) message;
+                byte code = bytes.readByte();
+                if (code == TrunkAnswer.STREAM.code() && mode != ConnectMode.PLAIN) {
+                    cable.carryStream();
+                } else if (code != TrunkAnswer.JOINED.code()) {
+                    bytes.release();
+                    var _ = context.close();
+                    boolean hasEnded =
+                            mode == ConnectMode.RESUME_STREAM && code == TrunkAnswer.ENDED.code();
+                    fail(hasEnded ? TrunkAnswer.ENDED : TrunkAnswer.NOT_REACHED);
+                    return;
+                }
+                Channel channel = context.channel();
+                channel.pipeline().remove(Deadline.class);
+                channel.pipeline().addLast(TrunkFrames.of(cable));
+                join(channel, Connector::alwaysAllowTls);
+                if (bytes.isReadable()) {
+                    context.fireChannelRead(bytes); // the target sent data at once
+                } else {
+                    bytes.release();
+                }
+                channel.pipeline().remove(this);
+            }
+
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                var _ = context.close();
+            }
         }
     }
 }

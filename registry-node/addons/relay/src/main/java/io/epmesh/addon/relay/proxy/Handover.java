@@ -8,6 +8,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -57,14 +58,8 @@ public record Handover(
     /// Makes the cable. Called on the relay's loop, once the channel is registered there.
     void start(Cables cables, Connector connector) {
         if (channel.isActive() && cables.admit(channel)) {
-            cables.add(
-                            channel,
-                            source,
-                            target,
-                            ListenerSpec.span(destination),
-                            cable ->
-                                    connector.connect(
-                                            cable, destination, mode, new Replying(connector)))
+            Consumer<Cable> connect = connector.to(destination, mode, new Replying(connector));
+            cables.add(channel, source, target, ListenerSpec.span(destination), connect)
                     .ifPresent(cable -> {
                         cable.recordNotResumable(notResumableReason);
                         cable.connectTarget();

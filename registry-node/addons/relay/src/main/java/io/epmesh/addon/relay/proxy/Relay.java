@@ -157,7 +157,7 @@ public final class Relay implements AutoCloseable {
     public CompletionStage<Boolean> answers(StreamPort port) {
         CompletableFuture<StreamCall.Result> result = new CompletableFuture<>();
         loop.run(
-                () -> connector.probe(port, connector.callTimeout()).ask(result::complete),
+                () -> connector.probe(port, result::complete),
                 () -> result.complete(StreamCall.Result.SILENT));
         return result.thenApply(
                 it -> it == StreamCall.Result.ACCEPTED || it == StreamCall.Result.DECLINED);

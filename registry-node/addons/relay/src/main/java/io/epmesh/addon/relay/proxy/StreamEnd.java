@@ -12,9 +12,6 @@ import java.util.function.Consumer;
 final class StreamEnd extends FrameWriter {
     /// Finds out whether the node still runs.
     interface Probe {
-        /// A probe that always reports no answer, for a node whose stream port is unknown.
-        Probe NONE = result -> result.accept(StreamCall.Result.SILENT);
-
         void ask(Consumer<StreamCall.Result> result);
     }
 

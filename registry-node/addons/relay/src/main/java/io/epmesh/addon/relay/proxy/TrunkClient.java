@@ -5,9 +5,12 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.threads.Deadlines;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.Ticker;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -15,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -43,6 +47,9 @@ final class TrunkClient {
 
     /// Limits the size of `warned`, the set of relays whose version mismatch has been logged.
     private static final int MAX_WARNED = 256;
+
+    /// The length of the answer [TrunkAnswer#VERSION].
+    private static final int VERSIONS_BYTES = 3;
 
     private final Bootstrap bootstrap;
     private final Supplier<Optional<TrunkSettings.Tls>> tls;
@@ -114,11 +121,10 @@ final class TrunkClient {
 
     /// Asks the relay of another host which of its nodes opened a connection to this one.
     ///
-    /// @param answer gets the answer within [#SOURCE_TIMEOUT] on a fast link, or empty
-    void findSource(
-            InetSocketAddress trunk,
-            TrunkRequest.FindSource request,
-            CompletableFuture<Optional<String>> answer) {
+    /// @return the answer within [#SOURCE_TIMEOUT] on a fast link, or empty
+    CompletionStage<Optional<String>> findSource(
+            InetSocketAddress trunk, TrunkRequest.FindSource request) {
+        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
         call(
                 trunk,
                 request,
@@ -126,10 +132,11 @@ final class TrunkClient {
                 () -> new AnswerReader<>(TrunkCodec::decodeSource, answer),
                 () -> {},
                 () -> answer.complete(Optional.empty()));
+        return answer;
     }
 
     /// One request. It opens a second connection if it has to retry with a lower protocol version.
-    private final class Call implements TrunkCall.Caller {
+    private final class Call {
         private final InetSocketAddress trunk;
         private final TrunkRequest request;
         private final Supplier<Deadline> deadline;
@@ -182,22 +189,11 @@ final class TrunkClient {
                             channel.pipeline()
                                     .addLast(
                                             now.client().newHandler(channel.alloc(), tlsExecutor)));
-            channel.pipeline().addLast(deadline.get(), new TrunkCall(request, version, this));
+            channel.pipeline().addLast(deadline.get(), new Sender());
         }
 
-        @Override
-        public void sent() {
-            isSent.complete(true);
-        }
-
-        @Override
-        public ChannelHandler answered() {
-            over = true;
-            return answer.get();
-        }
-
-        @Override
-        public void versionMismatch(TrunkVersions theirs) {
+        /// The other relay speaks only `theirs`, and the connection is closed.
+        private void versionMismatch(TrunkVersions theirs) {
             OptionalInt common = versions.common(theirs);
             if (common.isPresent() && common.getAsInt() < version) {
                 connect(common.getAsInt());
@@ -214,12 +210,64 @@ final class TrunkClient {
             unanswered();
         }
 
-        @Override
-        public void unanswered() {
+        private void unanswered() {
             isSent.complete(false);
             if (!over) {
                 over = true;
                 failed.run();
+            }
+        }
+
+        /// Sends the request on one connection. If the other relay speaks its version, the reader
+        /// of the answer replaces this handler.
+        private final class Sender extends ByteToMessageDecoder {
+            private boolean isAnswered;
+
+            @Override
+            public void channelActive(ChannelHandlerContext context) {
+                ByteBuf bytes = context.alloc().buffer();
+                TrunkCodec.encode(request, version, bytes);
+                var _ =
+                        context.writeAndFlush(bytes)
+                                .addListener(written -> {
+                                    if (written.isSuccess()) {
+                                        isSent.complete(true); // so the handshake of TLS is over
+                                    } else {
+                                        var _ = context.close();
+                                    }
+                                });
+            }
+
+            @Override
+            protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+                int code = in.getByte(in.readerIndex());
+                if (code != TrunkAnswer.VERSION.code()) {
+                    isAnswered = true;
+                    over = true;
+                    context.pipeline().addLast(answer.get());
+                    context.pipeline().remove(this);
+                } else if (in.readableBytes() >= VERSIONS_BYTES) {
+                    int at = in.readerIndex();
+                    TrunkVersions theirs =
+                            new TrunkVersions(
+                                    in.getUnsignedByte(at + 1), in.getUnsignedByte(at + 2));
+                    isAnswered = true;
+                    in.skipBytes(in.readableBytes());
+                    var _ = context.close();
+                    versionMismatch(theirs);
+                }
+            }
+
+            @Override
+            protected void handlerRemoved0(ChannelHandlerContext context) {
+                if (!isAnswered) {
+                    unanswered();
+                }
+            }
+
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                var _ = context.close();
             }
         }
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /// Handles connections from other relays. Each carries one request: to be connected to a local
 /// node, to list this relay's cables, or to identify the node behind a connection. Confined to the
@@ -84,19 +85,13 @@ final class TrunkPort extends ChannelInitializer<Channel> {
             }
         }
         InetAddress caller = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-        Optional<Target.Direct> destination = settings.targets().find(request.target(), caller);
+        Optional<Target.Direct> destination = settings.targets().apply(request.target(), caller);
         if (destination.isEmpty()) {
             answer(channel, TrunkAnswer.NO_SUCH_NODE);
             return;
         }
-        cables.add(
-                        channel,
-                        request.source(),
-                        request.target(),
-                        Policy.Span.HALF,
-                        cable ->
-                                connector.connect(
-                                        cable, destination.get(), request.mode(), new Answering()))
+        Consumer<Cable> connect = connector.to(destination.get(), request.mode(), new Answering());
+        cables.add(channel, request.source(), request.target(), Policy.Span.HALF, connect)
                 .ifPresent(Cable::connectTarget);
     }
 
@@ -112,7 +107,7 @@ final class TrunkPort extends ChannelInitializer<Channel> {
     private void sendListing(Channel channel) {
         ByteBuf listing = channel.alloc().buffer();
         ListingCodec.encode(cables.views(), listing);
-        var _ = channel.writeAndFlush(listing).addListener(ChannelFutureListener.CLOSE);
+        answer(channel, listing);
     }
 
     /// Says which node of this host opened a connection to the relay that asks.
@@ -123,19 +118,17 @@ final class TrunkPort extends ChannelInitializer<Channel> {
                 .thenAccept(found -> {
                     ByteBuf answer = channel.alloc().buffer();
                     TrunkCodec.encodeSource(found, answer);
-                    var _ = channel.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+                    answer(channel, answer);
                 });
     }
 
     /// Refuses the request and closes.
     private static void answer(Channel channel, TrunkAnswer why) {
-        answer(channel, new byte[] {why.code()});
+        answer(channel, Unpooled.wrappedBuffer(new byte[] {why.code()}));
     }
 
-    private static void answer(Channel channel, byte[] bytes) {
-        var _ =
-                channel.writeAndFlush(Unpooled.wrappedBuffer(bytes))
-                        .addListener(ChannelFutureListener.CLOSE);
+    private static void answer(Channel channel, ByteBuf bytes) {
+        var _ = channel.writeAndFlush(bytes).addListener(ChannelFutureListener.CLOSE);
     }
 
     private static final class Answering implements Connector.Listener {
@@ -197,11 +190,10 @@ final class TrunkPort extends ChannelInitializer<Channel> {
                 case TrunkCodec.VersionException _ ->
                         answer(
                                 context.channel(),
-                                new byte[] {
-                                    TrunkAnswer.VERSION.code(),
-                                    (byte) versions.lowest(),
-                                    (byte) versions.highest()
-                                });
+                                Unpooled.buffer()
+                                        .writeByte(TrunkAnswer.VERSION.code())
+                                        .writeByte(versions.lowest())
+                                        .writeByte(versions.highest()));
                 case DecoderException malformed when malformed.getCause() == null ->
                         answer(context.channel(), TrunkAnswer.MALFORMED);
                 default -> {
