@@ -45,7 +45,8 @@ class RelaySessionsTest extends SessionFixture {
                         CableCalls.ROUTE, new CableCalls.Route("nobody", CableCalls.Family.IPV6)));
         assertThat(answer(17)).isEqualTo(Optional.empty());
         sendByteByByte(16, Request.of(CableCalls.LIST));
-        assertThat(answer(16)).isEqualTo(new Part<>(false, CableRow.rows(CableSamples.CABLES)));
+        assertThat(answer(16))
+                .isEqualTo(new Part<>(false, CableRow.rows(CableSamples.CABLES).toList()));
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.epmesh.addon.relay.api;
 
 import io.epmesh.addon.relay.rules.RuleEntry;
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// One row of a [CableList], which is sent in parts.
 public sealed interface CableRow {
@@ -15,25 +15,11 @@ public sealed interface CableRow {
     record Silent(String peer) implements CableRow {}
 
     /// A lazy view of a list as rows.
-    static List<CableRow> rows(CableList list) {
-        int cables = list.rules().size();
-        int silent = cables + list.cables().size();
-        return new AbstractList<>() {
-            @Override
-            public CableRow get(int index) {
-                if (index < cables) {
-                    return new Cut(list.rules().get(index));
-                }
-                return index < silent
-                        ? new Cable(list.cables().get(index - cables))
-                        : new Silent(list.silent().get(index - silent));
-            }
-
-            @Override
-            public int size() {
-                return silent + list.silent().size();
-            }
-        };
+    static Stream<CableRow> rows(CableList list) {
+        Stream<CableRow> rules = list.rules().stream().map(Cut::new);
+        Stream<CableRow> cables = list.cables().stream().map(Cable::new);
+        Stream<CableRow> silent = list.silent().stream().map(Silent::new);
+        return Stream.concat(Stream.concat(rules, cables), silent);
     }
 
     static CableList list(List<CableRow> rows) {

@@ -90,7 +90,9 @@ class CableCodecTest extends CallTableTest {
                                     Answered.of(
                                             CableCalls.LIST,
                                             new Part<>(
-                                                    true, CableRow.rows(CableSamples.CABLES))))));
+                                                    true,
+                                                    CableRow.rows(CableSamples.CABLES)
+                                                            .toList())))));
 
     CableCodecTest() {
         super(REQUESTS, ANSWERS);
