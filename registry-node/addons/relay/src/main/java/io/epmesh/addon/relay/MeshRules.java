@@ -439,10 +439,8 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
         String here = now.snapshot().self().toString();
         return now.lookup(sender)
                 .filter(entry -> entry.state() == NodeEntry.State.UP)
-                .flatMap(NodeEntry::peer)
-                .filter(peer -> !peer.equals(here))
-                .flatMap(peer -> now.description(PeerId.parse(peer)))
-                .filter(peer -> peer.relayPort() > 0)
+                .filter(entry -> !entry.peer().equals(Optional.of(here)))
+                .filter(entry -> TargetLocator.hasRelay(entry, now))
                 .isPresent();
     }
 

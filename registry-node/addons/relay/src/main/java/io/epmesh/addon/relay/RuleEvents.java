@@ -28,15 +28,13 @@ final class RuleEvents {
         Set<NodePair> renewed = new HashSet<>();
         for (RuleEntry entry : missing(after, before).values()) {
             renewed.add(entry.pair());
-            events.add(withRule(begun(entry), entry));
+            events.add(begun(entry).with("rule", entry.rule()));
         }
         missing(before, after)
                 .forEach((dot, entry) -> {
                     if (!renewed.contains(entry.pair())) {
-                        events.add(
-                                withRule(
-                                        ended(entry.pair(), knownRules.fixedBy(dot, entry)),
-                                        entry));
+                        Draft event = ended(entry.pair(), knownRules.fixedBy(dot, entry));
+                        events.add(event.with("rule", entry.rule()));
                     }
                 });
         return events;
@@ -48,10 +46,6 @@ final class RuleEvents {
         table.rules().forEach(rule -> missing.putAll(rule.parts()));
         other.rules().forEach(rule -> missing.keySet().removeAll(rule.parts().keySet()));
         return missing;
-    }
-
-    private static Draft withRule(Draft event, RuleEntry entry) {
-        return event.with("rule", entry.rule());
     }
 
     private static Draft ended(NodePair pair, Optional<String> fixedBy) {

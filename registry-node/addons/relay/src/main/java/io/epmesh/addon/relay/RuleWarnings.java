@@ -96,7 +96,7 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
         Stream<FullName> registered =
                 running()
                         .filter(it ->
-                                !hasRelay(PeerId.parse(it.peer().orElseThrow()))
+                                !TargetLocator.hasRelay(it, names)
                                         || (isWhole(it) && !ends.contains(it.node().toString())))
                         .map(NodeEntry::node);
         return Stream.concat(
@@ -107,10 +107,6 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
 
     private static boolean isWhole(NodeEntry node) {
         return node.cluster().filter(it -> it.kind() == ClusterState.Kind.WHOLE).isPresent();
-    }
-
-    private boolean hasRelay(PeerId peer) {
-        return names.description(peer).filter(it -> it.relayPort() > 0).isPresent();
     }
 
     private Stream<NodeEntry> running() {
@@ -152,10 +148,10 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
         return names.registrations()
                 .filter(it -> it.state() == NodeEntry.State.ORPHANED)
                 .filter(it -> !matching(patterns, it.node().toString()).isEmpty())
+                .filter(it -> TargetLocator.hasRelay(it, names))
                 .flatMap(it -> it.peer().stream())
                 .distinct()
-                .map(PeerId::parse)
-                .filter(this::hasRelay);
+                .map(PeerId::parse);
     }
 
     static RuleWarning silent(NameTable names, PeerId peer) {

@@ -4,7 +4,6 @@ import io.epmesh.addon.relay.api.Endpoint;
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.addon.relay.proxy.Target;
-import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PublishedNode;
@@ -34,7 +33,7 @@ record StreamEligibility(FullName node, Target place, NameTable table) {
     }
 
     private Optional<NotResumableReason> obstacle(NodeEntry entry, PublishedNode registration) {
-        if (!table.isOwn(entry) && !hasRelay(entry)) {
+        if (!table.isOwn(entry) && !TargetLocator.hasRelay(entry, table)) {
             return Optional.of(NotResumableReason.TARGET_WITHOUT_RELAY);
         }
         if (registration.has(Flag.ADOPTED) && registersAgain(entry)) {
@@ -56,14 +55,6 @@ record StreamEligibility(FullName node, Target place, NameTable table) {
     boolean isAwaitedHere() {
         return obstacle().equals(Optional.of(NotResumableReason.TARGET_PEER_AWAY))
                 && table.lookup(node).filter(table::isOwn).isPresent();
-    }
-
-    private boolean hasRelay(NodeEntry entry) {
-        return entry.peer()
-                .map(PeerId::parse)
-                .flatMap(table::description)
-                .filter(it -> it.relayPort() != 0)
-                .isPresent();
     }
 
     /// Whether the node can be expected to register again after its peer restarts. Hidden nodes and

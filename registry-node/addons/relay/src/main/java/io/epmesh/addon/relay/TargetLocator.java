@@ -135,6 +135,15 @@ final class TargetLocator {
         return new Target.Direct(List.copyOf(all));
     }
 
+    /// Whether the peer that owns an entry has a relay, even if that peer is down.
+    static boolean hasRelay(NodeEntry entry, NameTable now) {
+        return entry.peer()
+                .map(PeerId::parse)
+                .flatMap(now::description)
+                .filter(it -> it.relayPort() > 0)
+                .isPresent();
+    }
+
     /// The trunk ports of the other living peers.
     static Map<PeerId, InetSocketAddress> trunks(NameTable now) {
         Map<PeerId, InetSocketAddress> trunks = new TreeMap<>();
