@@ -65,16 +65,16 @@ final class Api {
             QueryStringDecoder query = new QueryStringDecoder(uri);
             String path = query.path();
             if (!isResource(path)) {
-                return done(error(HttpResponseStatus.NOT_FOUND, path, "a known path"));
+                return done(Reply.error(HttpResponseStatus.NOT_FOUND, path, "a known path"));
             }
             List<String> allowed = methods(path);
             if (!allowed.contains(method.name())) {
-                return done(
-                        error(
-                                        HttpResponseStatus.METHOD_NOT_ALLOWED,
-                                        method.name(),
-                                        String.join(" or ", allowed))
-                                .with(HttpHeaderNames.ALLOW, String.join(", ", allowed)));
+                Reply refusal =
+                        Reply.error(
+                                HttpResponseStatus.METHOD_NOT_ALLOWED,
+                                method.name(),
+                                String.join(" or ", allowed));
+                return done(refusal.with(HttpHeaderNames.ALLOW, String.join(", ", allowed)));
             }
             if (!needsMesh(path, query.parameters())) {
                 return perform(client, method, query, headers, body);
@@ -86,7 +86,7 @@ final class Api {
                                     .thenApply(reply -> warning.map(reply::with).orElse(reply)),
                     caughtUp.isDone() ? Runnable::run : WRITER);
         } catch (IllegalArgumentException e) {
-            return badRequest(e);
+            return done(Reply.badRequest(e));
         }
     }
 
@@ -117,12 +117,8 @@ final class Api {
                 default -> ruleResource.post(path, body);
             };
         } catch (IllegalArgumentException e) {
-            return badRequest(e);
+            return done(Reply.badRequest(e));
         }
-    }
-
-    private static CompletionStage<Reply> badRequest(IllegalArgumentException e) {
-        return done(Reply.error(HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage())));
     }
 
     static boolean takesBody(HttpMethod method) {
@@ -269,7 +265,8 @@ final class Api {
     private Reply lookup(String node) {
         return mesh.lookup(node)
                 .map(entry -> Reply.ok(out -> MeshJson.node(out, entry)))
-                .orElseGet(() -> error(HttpResponseStatus.NOT_FOUND, node, "a node of the mesh"));
+                .orElseGet(() ->
+                        Reply.error(HttpResponseStatus.NOT_FOUND, node, "a node of the mesh"));
     }
 
     private static Scope scope(Map<String, List<String>> query) {
@@ -302,10 +299,6 @@ final class Api {
 
     private static Optional<String> parameter(Map<String, List<String>> query, String key) {
         return query.getOrDefault(key, List.of()).stream().findFirst();
-    }
-
-    private static Reply error(HttpResponseStatus status, String value, String expected) {
-        return Reply.error(status, "%s (expected: %s)".formatted(value, expected));
     }
 
     private static CompletionStage<Reply> done(Reply reply) {

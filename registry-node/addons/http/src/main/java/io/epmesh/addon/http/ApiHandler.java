@@ -158,12 +158,8 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         supportsChunks = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
         int hosts = request.headers().getAll(HttpHeaderNames.HOST).size();
         if (hosts > 1 || (hosts == 0 && supportsChunks)) {
-            reply(
-                    ctx,
-                    Reply.error(
-                            HttpResponseStatus.BAD_REQUEST,
-                            "Host: %d headers (expected: one)".formatted(hosts)),
-                    false);
+            String text = "Host: %d headers (expected: one)".formatted(hosts);
+            reply(ctx, Reply.error(HttpResponseStatus.BAD_REQUEST, text), false);
             return;
         }
         Matcher absolute = ABSOLUTE_FORM.matcher(request.uri());
@@ -211,11 +207,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         try {
             rejection = streams.begin(ctx, request.uri(), request.headers(), this);
         } catch (IllegalArgumentException e) {
-            rejection =
-                    Optional.of(
-                            Reply.error(
-                                    HttpResponseStatus.BAD_REQUEST,
-                                    String.valueOf(e.getMessage())));
+            rejection = Optional.of(Reply.badRequest(e));
         }
         if (rejection.isPresent()) {
             reply(ctx, rejection.get(), keepAlive);
@@ -322,12 +314,8 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     void rejectBody(ChannelHandlerContext ctx, String expected) {
-        reply(
-                ctx,
-                Reply.error(
-                        HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                        "body (expected: %s)".formatted(expected)),
-                false);
+        Reply refusal = Reply.error(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, "body", expected);
+        reply(ctx, refusal, false);
     }
 
     @Override

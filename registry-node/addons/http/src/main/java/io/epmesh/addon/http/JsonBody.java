@@ -3,6 +3,7 @@ package io.epmesh.addon.http;
 import io.epmesh.api.json.StrictJson;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -50,8 +51,8 @@ record JsonBody(Map<?, ?> values) {
         return values.containsKey(field);
     }
 
-    String text(String field, String defaultValue) {
-        return has(field) ? value(field, String.class, "a string") : defaultValue;
+    Optional<String> text(String field) {
+        return has(field) ? Optional.of(value(field, String.class, "a string")) : Optional.empty();
     }
 
     boolean flag(String field) {

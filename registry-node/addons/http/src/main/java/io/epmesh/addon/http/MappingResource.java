@@ -57,8 +57,7 @@ final class MappingResource {
     /// @throws IllegalArgumentException if the name, a condition or the body is not valid
     CompletionStage<Reply> put(String path, HttpHeaders headers, String text, ChangeLog log) {
         JsonBody body = JsonBody.parse(text, Set.of("host", "port", "override", "member"));
-        Optional<String> host =
-                body.has("host") ? Optional.of(body.text("host", "")) : Optional.empty();
+        Optional<String> host = body.text("host");
         MappingRequest request =
                 new MappingRequest(
                         node(path),

@@ -75,8 +75,16 @@ record Reply(HttpResponseStatus status, Content content, Map<String, String> hea
         return of(HttpResponseStatus.OK, body);
     }
 
+    static Reply error(HttpResponseStatus status, String value, String expected) {
+        return error(status, "%s (expected: %s)".formatted(value, expected));
+    }
+
     static Reply error(HttpResponseStatus status, String text) {
         return of(status, out -> MeshJson.texts(out, Map.of("error", text)));
+    }
+
+    static Reply badRequest(IllegalArgumentException cause) {
+        return error(HttpResponseStatus.BAD_REQUEST, String.valueOf(cause.getMessage()));
     }
 
     /// The response to a write.

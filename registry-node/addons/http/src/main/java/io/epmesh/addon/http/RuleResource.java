@@ -37,7 +37,7 @@ record RuleResource(Rules rules) {
 
     private static RuleRequest cut(String text) {
         JsonBody body = JsonBody.parse(text, Set.of("left", "right", "oneWay", "treatment", "for"));
-        String treatment = body.text("treatment", "stall");
+        String treatment = body.text("treatment").orElse("stall");
         return request(
                 body,
                 switch (treatment) {
@@ -55,16 +55,14 @@ record RuleResource(Rules rules) {
                 JsonBody.parse(
                         text,
                         Set.of("left", "right", "oneWay", "latency", "jitter", "bandwidth", "for"));
-        Optional<Bandwidth> limit =
-                body.has("bandwidth")
-                        ? Optional.of(Bandwidth.parse(body.text("bandwidth", "")))
-                        : Optional.empty();
+        Optional<Bandwidth> limit = body.text("bandwidth").map(Bandwidth::parse);
         return request(
                 body,
                 new Effect.Slow(
                         RuleRequest.delay(
-                                "latency", body.text("latency", limit.isPresent() ? "0ms" : "")),
-                        RuleRequest.delay("jitter", body.text("jitter", "0ms")),
+                                "latency",
+                                body.text("latency").orElse(limit.isPresent() ? "0ms" : "")),
+                        RuleRequest.delay("jitter", body.text("jitter").orElse("0ms")),
                         limit));
     }
 
@@ -73,7 +71,7 @@ record RuleResource(Rules rules) {
                 sides(body),
                 effect,
                 body.flag("oneWay"),
-                RuleRequest.lasts(body.text("for", RuleRequest.DEFAULT_DURATION)));
+                RuleRequest.lasts(body.text("for").orElse(RuleRequest.DEFAULT_DURATION)));
     }
 
     private CompletionStage<RuleResult> fix(String text) {
@@ -82,7 +80,7 @@ record RuleResource(Rules rules) {
             if (body.flag("all") || body.has("left") || body.has("right")) {
                 throw new IllegalArgumentException("rule with sides or all (expected: rule alone)");
             }
-            return rules.end(RuleId.parse(body.text("rule", "")));
+            return rules.end(RuleId.parse(body.text("rule").orElseThrow()));
         }
         if (body.flag("all") && (body.has("left") || body.has("right"))) {
             throw new IllegalArgumentException("left, right and all (expected: two sides, or all)");
