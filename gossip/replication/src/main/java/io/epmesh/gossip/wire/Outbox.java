@@ -47,7 +47,7 @@ public final class Outbox {
         Header from = header.get();
         pending.forEach((to, messages) -> {
             Function<Bytes, Packet> address = bytes -> new Packet.To(to, bytes);
-            bundle(messages, from, address, packets);
+            bundle(messages, from).forEach(it -> pack(it, from, address, packets));
         });
         toUnoccupied.ifPresent(message -> pack(message, from, Packet.ToUnoccupied::new, packets));
         replies.forEach((to, message) -> {
@@ -65,36 +65,13 @@ public final class Outbox {
     }
 
     /// Packs the messages into as few bundles as possible, in their order.
-    private void bundle(
-            List<Message> messages,
-            Header from,
-            Function<Bytes, Packet> address,
-            List<Packet> packets) {
-        List<Message> bundle = new ArrayList<>();
-        int bytes = 0;
-        for (Message message : messages) {
-            int size = messages.size() == 1 ? 0 : MessageCodec.encode(from, message).length;
-            if (bytes + size > Limits.PART_BYTES) {
-                flush(bundle, from, address, packets);
-                bytes = 0;
-            }
-            bundle.add(message);
-            bytes += size;
+    private static List<Message> bundle(List<Message> messages, Header from) {
+        if (messages.size() == 1) {
+            return messages; // saves encoding the message to learn its size
         }
-        flush(bundle, from, address, packets);
-    }
-
-    private void flush(
-            List<Message> bundle,
-            Header from,
-            Function<Bytes, Packet> address,
-            List<Packet> packets) {
-        if (bundle.size() == 1) {
-            pack(bundle.getFirst(), from, address, packets);
-        } else if (!bundle.isEmpty()) {
-            pack(new Bundle(List.copyOf(bundle)), from, address, packets);
-        }
-        bundle.clear();
+        List<List<Message>> batches =
+                Batches.of(messages, it -> MessageCodec.encode(from, it).length, Limits.PART_BYTES);
+        return batches.stream().map(it -> it.size() == 1 ? it.getFirst() : new Bundle(it)).toList();
     }
 
     private void pack(

@@ -2,7 +2,6 @@ package io.epmesh.gossip.wire;
 
 import io.epmesh.gossip.wire.Message.LiveWrite;
 import io.epmesh.gossip.wire.Message.WriterState;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Splits the state of the mappings if it is too large for one message or journal record. That
@@ -16,23 +15,7 @@ public final class StateBatches {
     private StateBatches() {}
 
     public static List<List<WriterState>> of(List<WriterState> states) {
-        List<List<WriterState>> batches = new ArrayList<>();
-        List<WriterState> batch = new ArrayList<>();
-        long bytes = 0;
-        for (WriterState state : states) {
-            long size = size(state);
-            if (!batch.isEmpty() && bytes + size > BATCH_BYTES) {
-                batches.add(batch);
-                batch = new ArrayList<>();
-                bytes = 0;
-            }
-            batch.add(state);
-            bytes += size;
-        }
-        if (!batch.isEmpty()) {
-            batches.add(batch);
-        }
-        return batches;
+        return Batches.of(states, StateBatches::size, BATCH_BYTES);
     }
 
     /// Approximate size in bytes.
