@@ -132,9 +132,7 @@ public final class Journal implements AutoCloseable {
         ByteBuffer record = record(payload);
         try {
             channel.position(end);
-            while (record.hasRemaining()) {
-                channel.write(record);
-            }
+            write(channel, record);
             end += RECORD_HEADER + payload.length;
         } catch (IOException e) {
             try {

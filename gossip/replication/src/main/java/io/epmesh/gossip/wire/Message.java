@@ -145,11 +145,7 @@ public sealed interface Message {
     /// @param mayPullBack as in [OwnersPull]
     /// @param broughtMillis the time of the sender's [io.epmesh.gossip.BroughtWrites]
     record MappingsPull(boolean mayPullBack, List<VersionVectorEntry> summaries, long broughtMillis)
-            implements Message {
-        public MappingsPull(boolean mayPullBack, List<VersionVectorEntry> summaries) {
-            this(mayPullBack, summaries, 0);
-        }
-    }
+            implements Message {}
 
     /// The sender's full state of some writers, at one moment.
     ///

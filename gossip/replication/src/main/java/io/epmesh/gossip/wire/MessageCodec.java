@@ -141,10 +141,8 @@ public final class MessageCodec {
             case Ping ping -> heartbeat(out.put(ping.target()), ping.known());
             case Report report -> summaries(out, report.summaries());
             case Summary summary -> SummaryCodec.write(out, summary);
-            case Poll poll -> {
-                out.put(poll.origin()).i64(poll.nonce()).u32(poll.asked().size());
-                poll.asked().forEach(out::put);
-            }
+            case Poll poll ->
+                    out.put(poll.origin()).i64(poll.nonce()).list(poll.asked(), FieldWriter::put);
             case PollAnswer answer ->
                     SummaryCodec.write(
                             out.put(answer.origin()).put(answer.knownPeer()), answer.summary());
@@ -164,12 +162,7 @@ public final class MessageCodec {
                     out.i64(part.stream()).u32(part.index()).u32(part.count()).raw(part.slice());
             case BroadcastUpdate update ->
                     body(out.put(update.origin()).u8(typeOf(update.payload())), update.payload());
-            case Bundle bundle -> {
-                out.u32(bundle.messages().size());
-                for (Message each : bundle.messages()) {
-                    out.u8(typeOf(each)).record(inside -> body(inside, each));
-                }
-            }
+            case Bundle bundle -> out.list(bundle.messages(), MessageCodec::bundled);
         }
     }
 
@@ -222,17 +215,18 @@ public final class MessageCodec {
                 yield new BroadcastUpdate(origin, nested(UPDATE, inner, in));
             }
             case BUNDLE ->
-                    new Bundle(
-                            in.list(
-                                    "messages",
-                                    MAX_LIST,
-                                    BUNDLED_BYTES,
-                                    r -> {
-                                        int inner = r.u8("type");
-                                        return r.record("message", it -> nested(BUNDLE, inner, it));
-                                    }));
+                    new Bundle(in.list("messages", MAX_LIST, BUNDLED_BYTES, MessageCodec::bundled));
             default -> new Unknown(type); // from a newer version
         };
+    }
+
+    private static void bundled(FieldWriter out, Message message) {
+        out.u8(typeOf(message)).record(inside -> body(inside, message));
+    }
+
+    private static Message bundled(FieldReader in) {
+        int type = in.u8("type");
+        return in.record("message", inside -> nested(BUNDLE, type, inside));
     }
 
     /// Decodes a message within another. Only a bundle may nest two levels deep.
@@ -282,10 +276,7 @@ public final class MessageCodec {
     }
 
     private static void summaries(FieldWriter out, Collection<PeerSummary> summaries) {
-        out.u32(summaries.size());
-        for (PeerSummary summary : summaries) {
-            summary(out, summary);
-        }
+        out.list(summaries, MessageCodec::summary);
     }
 
     private static List<PeerSummary> summaries(FieldReader in) {
@@ -341,8 +332,7 @@ public final class MessageCodec {
     private static void delta(FieldWriter out, OwnerDelta delta) {
         out.i64(delta.incarnation()).i64(delta.base()).i64(delta.version());
         entries(out, delta.puts());
-        out.u32(delta.removed().size());
-        delta.removed().forEach(out::put);
+        out.list(delta.removed(), FieldWriter::put);
     }
 
     private static OwnerDelta delta(FieldReader in) {

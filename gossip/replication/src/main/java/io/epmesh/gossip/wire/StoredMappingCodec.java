@@ -36,8 +36,7 @@ public final class StoredMappingCodec {
                                 .bytes(put.value());
                 case MappingWrite.Remove remove -> out.u8(2).put(remove.dot()).put(remove.key());
             }
-            out.u32(write.superseded().size());
-            write.superseded().forEach(out::put);
+            out.list(write.superseded(), FieldWriter::put);
         }
     }
 
@@ -73,30 +72,27 @@ public final class StoredMappingCodec {
             for (LiveWrite live : state.live()) {
                 out.i64(live.counter()).i64(live.wallMillis()).put(live.key()).bytes(live.value());
             }
-            out.u32(state.doomed().size());
-            state.doomed().forEach(out::i64);
+            out.list(state.doomed(), FieldWriter::i64);
         }
     }
 
     public static List<WriterState> states(FieldReader in) {
-        return in.list(
-                "writers",
-                MAX_LIST,
-                STATE_BYTES,
-                r ->
-                        new WriterState(
-                                WriterId.read(r),
-                                r.i64("counter", 0),
-                                r.list(
-                                        "live",
-                                        MAX_LIST,
-                                        LIVE_BYTES,
-                                        live ->
-                                                new LiveWrite(
-                                                        live.i64("counter", 1),
-                                                        live.i64("time"),
-                                                        Key.read(live),
-                                                        live.bytes("value", Limits.VALUE_BYTES))),
-                                r.list("doomed", MAX_LIST, 8, it -> it.i64("counter", 1))));
+        return in.list("writers", MAX_LIST, STATE_BYTES, StoredMappingCodec::state);
+    }
+
+    private static WriterState state(FieldReader in) {
+        return new WriterState(
+                WriterId.read(in),
+                in.i64("counter", 0),
+                in.list("live", MAX_LIST, LIVE_BYTES, StoredMappingCodec::live),
+                in.list("doomed", MAX_LIST, 8, it -> it.i64("counter", 1)));
+    }
+
+    private static LiveWrite live(FieldReader in) {
+        return new LiveWrite(
+                in.i64("counter", 1),
+                in.i64("time"),
+                Key.read(in),
+                in.bytes("value", Limits.VALUE_BYTES));
     }
 }

@@ -139,10 +139,10 @@ class LargeAnswersTest {
             a.durable(a.ready().batch().orElseThrow().id());
         }
         a.ready();
-        int parts = asked(new MappingsPull(false, List.of()), ASKER);
+        int parts = asked(new MappingsPull(false, List.of(), 0), ASKER);
         assertThat(parts).isGreaterThan(3);
-        assertThat(asked(new MappingsPull(false, List.of()), ASKER)).isZero();
-        assertThat(asked(new MappingsPull(false, List.of()), RESTARTED)).isEqualTo(parts);
+        assertThat(asked(new MappingsPull(false, List.of(), 0), ASKER)).isZero();
+        assertThat(asked(new MappingsPull(false, List.of(), 0), RESTARTED)).isEqualTo(parts);
     }
 
     /// Sends a request, and returns the number of parts in the answer.

@@ -143,7 +143,8 @@ public final class GoldenMessages {
                         true,
                         List.of(
                                 new VersionVectorEntry(W1, 3, -1),
-                                new VersionVectorEntry(W2, 0, 77))));
+                                new VersionVectorEntry(W2, 0, 77)),
+                        0));
         messages.put("mappings-state", new MappingsState(6, STATES));
         messages.put("part", new Part(5, 1, 3, Bytes.wrap(HexFormat.of().parseHex("deadbeef"))));
         messages.put(
