@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -108,7 +109,6 @@ public final class Gossip implements AutoCloseable {
     private volatile MembershipStatistics membership;
     private volatile RoundTrips roundTrips;
     private volatile Mappings mappings;
-    private volatile Snapshot snapshot;
     private volatile boolean hasCaughtUp;
     private volatile boolean stopped;
 
@@ -165,10 +165,10 @@ public final class Gossip implements AutoCloseable {
         this.membership = replica.membershipStatistics();
         this.roundTrips = replica.roundTrips();
         this.mappings = replica.mappings();
-        this.snapshot = begin();
+        begin();
     }
 
-    private Snapshot begin() {
+    private void begin() {
         replica.own(own.entries());
         replica.brought(own.brought());
         Publication first =
@@ -176,7 +176,6 @@ public final class Gossip implements AutoCloseable {
                         .publication()
                         .orElseThrow(() -> new IllegalStateException("nothing to publish"));
         listener.published(first.snapshot(), first.changes());
-        return first.snapshot();
     }
 
     /// Starts the threads and the network, and returns at once.
@@ -201,11 +200,6 @@ public final class Gossip implements AutoCloseable {
     /// @throws IOException if this version cannot read them
     public static Collection<Mapping> mappingsIn(List<byte[]> records) throws IOException {
         return JournalWriter.replay(records).byKey().values();
-    }
-
-    /// The newest state; it has only this peer until others are met.
-    public Snapshot snapshot() {
-        return snapshot;
     }
 
     /// Whether the snapshot covers the whole mesh. That is so if this peer has received another
@@ -300,9 +294,7 @@ public final class Gossip implements AutoCloseable {
     ///
     /// @param peer the owner
     public CompletionStage<WriteOutcome> forget(PeerId peer) {
-        CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
-        offer(answer, (replica, now) -> answer.complete(replica.forget(peer, now)));
-        return answer;
+        return decide((replica, now) -> replica.forget(peer, now));
     }
 
     /// Removes a peer from the mesh for good, even if this peer has not heard of it since its own
@@ -312,32 +304,21 @@ public final class Gossip implements AutoCloseable {
     /// @param incarnation that peer's last known incarnation
     /// @param description that peer's last value under [Key#DESCRIPTION]
     public CompletionStage<WriteOutcome> forget(PeerId peer, long incarnation, Bytes description) {
-        CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
-        offer(
-                answer,
-                (replica, now) ->
-                        answer.complete(replica.forget(peer, incarnation, description, now)));
-        return answer;
+        return decide((replica, now) -> replica.forget(peer, incarnation, description, now));
     }
 
     /// Finds the outcome that forgetting a known or remembered peer would have, and changes
     /// nothing.
     public CompletionStage<WriteOutcome> checkForget(PeerId peer) {
-        CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
-        offer(answer, (replica, _) -> answer.complete(replica.checkForget(peer)));
-        return answer;
+        return decide((replica, _) -> replica.checkForget(peer));
     }
 
     /// Removes this peer's entries from the mesh, for good. Call this last before [#close].
     public CompletionStage<WriteOutcome> leave() {
-        CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
-        offer(
-                answer,
-                (replica, _) -> {
-                    replica.leave();
-                    answer.complete(new WriteOutcome.Done());
-                });
-        return answer;
+        return decide((replica, _) -> {
+            replica.leave();
+            return new WriteOutcome.Done();
+        });
     }
 
     /// Publishes the results of checking the entries of an owner that is down.
@@ -391,6 +372,13 @@ public final class Gossip implements AutoCloseable {
         if (journal.isPresent()) {
             journal.get().awaitEnd();
         }
+    }
+
+    /// Runs a request whose outcome the gossip thread knows at once, without the disk.
+    private CompletionStage<WriteOutcome> decide(BiFunction<Replica, Long, WriteOutcome> request) {
+        CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
+        offer(answer, (replica, now) -> answer.complete(request.apply(replica, now)));
+        return answer;
     }
 
     private void offer(CompletableFuture<WriteOutcome> answer, Inbox.Event event) {
@@ -474,9 +462,8 @@ public final class Gossip implements AutoCloseable {
     }
 
     private void publish(Publication publication) {
-        snapshot = publication.snapshot();
         if (!publication.changes().owners().isEmpty()) {
-            network.view(snapshot.livingOthers());
+            network.view(publication.snapshot().livingOthers());
         }
         listener.published(publication.snapshot(), publication.changes());
     }

@@ -57,15 +57,6 @@ final class Inbox {
         }
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Received(byte[] message, AtomicLong bytes) implements Event {
-        @Override
-        public void happen(Replica replica, long now) {
-            bytes.addAndGet(-message.length);
-            replica.received(message, now);
-        }
-    }
-
     Inbox(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
@@ -77,8 +68,13 @@ final class Inbox {
 
     /// Adds another peer's message. If it is lost, anti-entropy repairs that.
     void arrived(byte[] message) {
+        Event received =
+                (replica, now) -> {
+                    bytes.addAndGet(-message.length);
+                    replica.received(message, now);
+                };
         boolean hasRoom = bytes.addAndGet(message.length) <= BYTES;
-        if (!hasRoom || !queue.offer(new Received(message, bytes))) {
+        if (!hasRoom || !queue.offer(received)) {
             bytes.addAndGet(-message.length);
             drop();
         }

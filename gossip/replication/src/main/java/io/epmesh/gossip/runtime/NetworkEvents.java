@@ -5,16 +5,8 @@ import io.epmesh.gossip.PeerId;
 
 /// Queues the network's events for the gossip thread. They are dropped if the queue is full:
 /// anti-entropy repairs lost messages, and the network repeats its reports.
-final class NetworkEvents implements Network.Listener {
-    private final Inbox inbox;
-    private final Traffic traffic;
-    private final Runnable onKeyReplaced;
-
-    NetworkEvents(Inbox inbox, Traffic traffic, Runnable onKeyReplaced) {
-        this.onKeyReplaced = onKeyReplaced;
-        this.inbox = inbox;
-        this.traffic = traffic;
-    }
+record NetworkEvents(Inbox inbox, Traffic traffic, Runnable onKeyReplaced)
+        implements Network.Listener {
 
     @Override
     public void listening() {

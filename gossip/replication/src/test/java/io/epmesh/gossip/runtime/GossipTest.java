@@ -56,9 +56,9 @@ class GossipTest {
         await(before.gossip.write(List.of(MappingChange.put(A, V))));
         before.close();
         MeshPeer after = peer(1, 2);
-        assertThat(after.gossip.snapshot().mappings()).containsOnlyKeys(A);
-        assertThat(after.gossip.snapshot().self()).isEqualTo(after.id);
-        assertThat(after.gossip.snapshot().owners()).containsOnlyKeys(after.id);
+        assertThat(after.snapshot().mappings()).containsOnlyKeys(A);
+        assertThat(after.snapshot().self()).isEqualTo(after.id);
+        assertThat(after.snapshot().owners()).containsOnlyKeys(after.id);
     }
 
     @Test
@@ -67,7 +67,7 @@ class GossipTest {
         assertThat(await(peer.gossip.write(List.of(MappingChange.put(A, V)))))
                 .isEqualTo(new Done());
         assertThat(onDisk(1).byKey()).containsOnlyKeys(A);
-        assertThat(peer.gossip.snapshot().mappings()).containsOnlyKeys(A);
+        assertThat(peer.snapshot().mappings()).containsOnlyKeys(A);
     }
 
     @Test
@@ -208,7 +208,7 @@ class GossipTest {
         networks.cut(gone.id);
         one.await(shown -> phase(shown, gone) == Phase.ORPHANED);
         assertThat(await(one.gossip.checkForget(gone.id))).isEqualTo(new Done());
-        assertThat(entries(one.gossip.snapshot(), gone)).as("still answered").containsKey(X);
+        assertThat(entries(one.snapshot(), gone)).as("still answered").containsKey(X);
         assertThat(await(one.gossip.forget(gone.id))).isEqualTo(new Done());
         for (MeshPeer peer : List.of(one, two)) {
             peer.await(shown -> phase(shown, gone) == Phase.LEFT && entries(shown, gone).isEmpty());

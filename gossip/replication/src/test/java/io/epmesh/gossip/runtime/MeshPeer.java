@@ -40,6 +40,7 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
     volatile Consumer<Snapshot> beforeShowing = _ -> {};
 
     private volatile PMap<Key, Bytes> own = HashTreePMap.empty();
+    private volatile Optional<Snapshot> published = Optional.empty();
     private volatile Optional<Snapshot> shown = Optional.empty();
     private volatile Optional<Throwable> bug = Optional.empty();
     private volatile boolean identityTaken;
@@ -121,6 +122,11 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
         gossip.ownChanged();
     }
 
+    /// The newest snapshot, even if [#beforeShowing] still holds it up.
+    Snapshot snapshot() {
+        return published.orElseThrow();
+    }
+
     /// Lets time pass until a snapshot satisfies `wanted`.
     Snapshot await(Predicate<Snapshot> wanted) {
         AtomicReference<Optional<Snapshot>> found = new AtomicReference<>();
@@ -161,6 +167,7 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
 
     @Override
     public void published(Snapshot snapshot, Changes changes) {
+        published = Optional.of(snapshot);
         beforeShowing.accept(snapshot);
         shown = Optional.of(snapshot);
     }

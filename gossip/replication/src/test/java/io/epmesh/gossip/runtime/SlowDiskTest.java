@@ -74,7 +74,7 @@ class SlowDiskTest {
                                 .flatMap(PeerReport::measurement))
                 .isPresent();
         assertThat(put).as("nobody knows that it is durable").isNotDone();
-        assertThat(slow.gossip.snapshot().mappings()).doesNotContainKey(A);
+        assertThat(slow.snapshot().mappings()).doesNotContainKey(A);
         disk.recover();
         assertThat(await(put)).isEqualTo(new Done());
         other.await(shown -> shown.mappings().containsKey(A));
@@ -87,7 +87,7 @@ class SlowDiskTest {
                 .isInstanceOf(Unknown.class);
         slow.own(HashTreePMap.singleton(X, V));
         other.await(shown -> shows(shown, X));
-        assertThat(other.gossip.snapshot().mappings()).doesNotContainKey(A);
+        assertThat(other.snapshot().mappings()).doesNotContainKey(A);
         disk.recover();
         assertThat(await(slow.gossip.write(List.of(MappingChange.put(B, V)))))
                 .isEqualTo(new Done());
@@ -127,7 +127,7 @@ class SlowDiskTest {
         assertThat(await(slow.gossip.write(List.of(MappingChange.put(B, V)))))
                 .isEqualTo(new Done());
         other.await(shown -> shown.mappings().containsKey(B));
-        assertThat(other.gossip.snapshot().mappings()).doesNotContainKey(A);
+        assertThat(other.snapshot().mappings()).doesNotContainKey(A);
     }
 
     private MeshPeer add(MeshPeer peer) {
