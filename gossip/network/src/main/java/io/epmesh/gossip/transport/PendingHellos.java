@@ -7,9 +7,10 @@ import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Connections that have not sent their hello yet. If there are too many, in total or from one
 /// source, a new one replaces the oldest that has not sent a byte, or otherwise the oldest. A peer
@@ -79,10 +80,10 @@ final class PendingHellos {
             var _ = channel.close();
             return;
         }
-        if (count(silent, source) + count(speaking, source) >= MAX_PER_SOURCE) {
-            close(oldest(silent, source).or(() -> oldest(speaking, source)));
+        if (slowestFirst(source::equals).count() >= MAX_PER_SOURCE) {
+            slowestFirst(source::equals).findFirst().ifPresent(this::close);
         } else if (size() >= MAX) {
-            close(oldest(silent).or(() -> oldest(speaking)));
+            slowestFirst(_ -> true).findFirst().ifPresent(this::close);
         }
         silent.put(channel, source);
         expire(channel, silent, SILENT_MILLIS);
@@ -132,26 +133,15 @@ final class PendingHellos {
         return silent.size() + speaking.size();
     }
 
-    private static long count(Map<Channel, InetAddress> channels, InetAddress source) {
-        return channels.values().stream().filter(source::equals).count();
+    /// The connections from some sources, in the order in which they lose their place.
+    private Stream<Channel> slowestFirst(Predicate<InetAddress> isSource) {
+        return Stream.concat(silent.entrySet().stream(), speaking.entrySet().stream())
+                .filter(it -> isSource.test(it.getValue()))
+                .map(Map.Entry::getKey);
     }
 
-    private static Optional<Channel> oldest(Map<Channel, InetAddress> channels) {
-        return channels.keySet().stream().findFirst();
-    }
-
-    private static Optional<Channel> oldest(
-            Map<Channel, InetAddress> channels, InetAddress source) {
-        return channels.entrySet().stream()
-                .filter(entry -> entry.getValue().equals(source))
-                .map(Map.Entry::getKey)
-                .findFirst();
-    }
-
-    private void close(Optional<Channel> slowest) {
-        slowest.ifPresent(channel -> {
-            remove(channel);
-            var _ = channel.close();
-        });
+    private void close(Channel channel) {
+        remove(channel);
+        var _ = channel.close();
     }
 }
