@@ -1,9 +1,12 @@
 package io.epmesh.gossip.discovery;
 
+import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.transport.MeshKey;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 
 /// A multicast datagram which announces that a peer of this mesh listens at the sender's address.
@@ -31,22 +34,16 @@ public record Beacon(boolean isQuery, int port, long mesh, PeerId peer) {
     static final int MAX_LENGTH = BODY_LENGTH + MeshKey.TAG_LENGTH;
 
     public byte[] encode(InetAddress source, Optional<MeshKey> key) {
-        byte[] body =
-                ByteBuffer.allocate(BODY_LENGTH)
-                        .putInt(MAGIC)
-                        .put(VERSION)
-                        .put((byte) (isQuery ? 1 : 0))
-                        .putShort((short) port)
-                        .putLong(mesh)
-                        .putLong(peer.high())
-                        .putLong(peer.low())
-                        .array();
-        return key.map(it ->
-                        ByteBuffer.allocate(MAX_LENGTH)
-                                .put(body)
-                                .put(it.tag(signed(body, source)))
-                                .array())
-                .orElse(body);
+        FieldWriter out =
+                new FieldWriter()
+                        .u32(MAGIC)
+                        .u8(VERSION)
+                        .bool(isQuery)
+                        .u16(port)
+                        .i64(mesh)
+                        .put(peer);
+        key.ifPresent(it -> out.raw(Bytes.wrap(it.tag(signed(out.toArray(), source)))));
+        return out.toArray();
     }
 
     /// Reads a datagram; empty if it is not a beacon, or not made with this mesh's key.
@@ -62,10 +59,8 @@ public record Beacon(boolean isQuery, int port, long mesh, PeerId peer) {
                         Short.toUnsignedInt(in.getShort()),
                         in.getLong(),
                         new PeerId(in.getLong(), in.getLong()));
-        byte[] body = new byte[BODY_LENGTH];
-        in.get(0, body);
-        byte[] tag = new byte[in.remaining()];
-        in.get(tag);
+        byte[] body = Arrays.copyOf(datagram, BODY_LENGTH);
+        byte[] tag = Arrays.copyOfRange(datagram, BODY_LENGTH, length);
         boolean genuine = key.isEmpty() || key.get().made(tag, signed(body, source));
         return genuine && beacon.port() != 0 ? Optional.of(beacon) : Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.epmesh.gossip.stack;
 
+import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.PeerId;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -16,14 +17,8 @@ record MemberAddress(PeerId peer, long incarnation, Address address) {
     private static final int LENGTH = 3 * Long.BYTES;
 
     static Address newAddress(PeerId peer, long incarnation) {
-        return ExtendedUUID.randomUUID()
-                .put(
-                        KEY,
-                        ByteBuffer.allocate(LENGTH)
-                                .putLong(peer.high())
-                                .putLong(peer.low())
-                                .putLong(incarnation)
-                                .array());
+        byte[] value = new FieldWriter().put(peer).i64(incarnation).toArray();
+        return ExtendedUUID.randomUUID().put(KEY, value);
     }
 
     /// Reads the peer from a JGroups address; empty if [#newAddress] did not create the address.
