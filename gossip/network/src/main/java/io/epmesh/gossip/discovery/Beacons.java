@@ -66,54 +66,39 @@ public final class Beacons implements AutoCloseable {
     private volatile Optional<MeshKey> key;
     private boolean warned;
 
-    private Beacons(
-            Beacon own,
-            InetSocketAddress group,
-            InetAddress source,
-            Optional<MeshKey> key,
-            Mesh mesh,
-            MulticastSocket receiver,
-            DatagramSocket sender) {
-        this.own = own;
-        this.group = group;
-        this.source = source;
-        this.key = key;
-        this.mesh = mesh;
-        this.receiver = receiver;
-        this.sender = sender;
-    }
-
     /// Starts to send and receive.
     ///
     /// @param own the beacon that this peer sends
     /// @param source the address that this peer listens on; its network is used
     /// @param port the UDP port of the beacons
     /// @throws IOException if multicast is not available
-    public static Beacons start(
-            Beacon own, InetAddress source, int port, Optional<MeshKey> key, Mesh mesh)
+    public Beacons(Beacon own, InetAddress source, int port, Optional<MeshKey> key, Mesh mesh)
             throws IOException {
-        InetAddress address = source instanceof Inet6Address ? GROUP_IPV6 : GROUP_IPV4;
-        InetSocketAddress group = new InetSocketAddress(address, port);
+        this.own = own;
+        this.source = source;
+        this.key = key;
+        this.mesh = mesh;
+        group =
+                new InetSocketAddress(
+                        source instanceof Inet6Address ? GROUP_IPV6 : GROUP_IPV4, port);
         NetworkInterface network = NetworkInterface.getByInetAddress(source);
         if (network == null) {
             throw new IOException(
                     "no network interface has the address " + source.getHostAddress());
         }
-        MulticastSocket receiver = new MulticastSocket(null);
+        receiver = new MulticastSocket(null);
         try {
             receiver.setReuseAddress(true); // several peers of a host listen
             receiver.bind(new InetSocketAddress(port));
             receiver.joinGroup(group, network);
-            DatagramSocket sender = new DatagramSocket(new InetSocketAddress(source, 0));
+            sender = new DatagramSocket(new InetSocketAddress(source, 0));
             sender.setOption(StandardSocketOptions.IP_MULTICAST_IF, network);
             sender.setOption(StandardSocketOptions.IP_MULTICAST_TTL, 1);
-            Beacons beacons = new Beacons(own, group, source, key, mesh, receiver, sender);
-            Thread.ofPlatform().daemon().name("gossip-beacon").start(beacons::run);
-            return beacons;
         } catch (IOException e) {
             receiver.close();
             throw e;
         }
+        Thread.ofPlatform().daemon().name("gossip-beacon").start(this::run);
     }
 
     public void use(MeshKey newKey) {

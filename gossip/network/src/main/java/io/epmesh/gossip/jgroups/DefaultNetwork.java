@@ -95,8 +95,6 @@ public final class DefaultNetwork implements MeshNetwork {
     /// The top of the connected channel; null before and after.
     private volatile @Nullable MembershipProtocol joined;
 
-    private volatile @Nullable InetSocketAddress listening;
-
     /// Transport of the last attempt to join.
     private volatile @Nullable NettyTransport transport;
 
@@ -153,13 +151,6 @@ public final class DefaultNetwork implements MeshNetwork {
             return Optional.of(
                     new JoinProblem(target.label(), String.valueOf(e.getMessage()), list.advice()));
         }
-    }
-
-    /// Where this peer listens; empty until it is bound.
-    ///
-    /// @return the address that other peers may use as a seed
-    public Optional<InetSocketAddress> localAddress() {
-        return Optional.ofNullable(listening);
     }
 
     @Override
@@ -267,7 +258,6 @@ public final class DefaultNetwork implements MeshNetwork {
         try (NettyTransport bottom = bind(place, listener);
                 Beacons beacons = beacons(bottom.port())) {
             transport = bottom;
-            listening = bottom.port().address();
             search.listens(bottom.port().address(), bottom.listens());
             onBound.accept(
                     new InetSocketAddress(place.address(), bottom.port().address().getPort()),
@@ -292,7 +282,7 @@ public final class DefaultNetwork implements MeshNetwork {
     }
 
     private NettyTransport bind(NetworkSettings.Place place, Listener listener) throws IOException {
-        keyFile = settings.key().isPresent() ? KeyFile.open(settings.key().get()) : null;
+        keyFile = settings.key().isPresent() ? new KeyFile(settings.key().get()) : null;
         if (keyFile != null) {
             search.changeKey(keyFile.key(), listener);
             onKey.accept(keyFile.key());
@@ -312,35 +302,34 @@ public final class DefaultNetwork implements MeshNetwork {
     /// Starts multicast discovery. Returns null if it is not configured or not available, in which
     /// case only the other `join` targets are used.
     private @Nullable Beacons beacons(GossipPort port) {
-        Optional<JoinTarget.Multicast> target =
-                settings.join().targets().stream()
-                        .filter(JoinTarget.Multicast.class::isInstance)
-                        .map(JoinTarget.Multicast.class::cast)
-                        .findFirst();
-        if (target.isEmpty()) {
-            return null;
+        for (JoinTarget target : settings.join().targets()) {
+            if (target instanceof JoinTarget.Multicast multicast) {
+                return beacons(multicast, port.address());
+            }
         }
+        return null;
+    }
+
+    private @Nullable Beacons beacons(JoinTarget.Multicast target, InetSocketAddress bound) {
+        Beacon own =
+                new Beacon(true, bound.getPort(), Hello.mesh(settings.meshName()), settings.self());
         try {
             Beacons started =
-                    Beacons.start(
-                            new Beacon(
-                                    true,
-                                    port.address().getPort(),
-                                    Hello.mesh(settings.meshName()),
-                                    settings.self()),
-                            port.address().getAddress(),
-                            target.get().port(),
+                    new Beacons(
+                            own,
+                            bound.getAddress(),
+                            target.port(),
                             Optional.ofNullable(keyFile).map(KeyFile::key),
                             new Beacons.Mesh(
                                     peer -> book.living().contains(peer),
-                                    heard -> seeds.offer(target.get(), heard)));
-            problems.works(target.get().label());
+                                    heard -> seeds.offer(target, heard)));
+            problems.works(target.label());
             return started;
         } catch (IOException e) {
             problems.fails(
                     JoinProblems.Fault.FAILS,
                     new JoinProblem(
-                            target.get().label(),
+                            target.label(),
                             "is not available: " + e.getMessage(),
                             "name hosts in join instead"));
             return null;

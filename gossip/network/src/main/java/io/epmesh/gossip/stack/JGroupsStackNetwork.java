@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jgroups.protocols.TCPPING;
 import org.jspecify.annotations.Nullable;
 
 /// A network over the JGroups stack that the operator has configured.
@@ -263,10 +264,10 @@ final class JGroupsStackNetwork implements MeshNetwork {
         NetworkSettings.Place place = settings.place().get();
         search.seeds().setDefaultPort(place.port());
         List<InetSocketAddress> seeds = seeds();
-        KeyFile key = settings.key().isPresent() ? KeyFile.open(settings.key().get()) : null;
+        KeyFile key = settings.key().isPresent() ? new KeyFile(settings.key().get()) : null;
         StackPlan plan = plan(place, seeds);
         if (absent != null) {
-            plan.standInFor(absent);
+            plan.standInFor(absent, TCPPING.class);
         }
         try (StackChannel opened = open(plan, listener);
                 SourceWatch watch =

@@ -268,13 +268,9 @@ final class StackPlan {
         ignored.add(new JoinProblem(StackException.SETTING, subject + " " + text, advice));
     }
 
-    /// Replaces the discovery protocol whose source is unavailable with `TCPPING`, which needs no
+    /// Replaces the discovery protocol whose source is unavailable with a `type` that needs no
     /// source. The replacement gets the same protocol id, so it still exchanges discovery messages
     /// with the other peers.
-    void standInFor(SourceException absent) {
-        standInFor(absent, TCPPING.class);
-    }
-
     void standInFor(SourceException absent, Class<? extends Discovery> type) {
         var standIn =
                 new ProtocolConfiguration(

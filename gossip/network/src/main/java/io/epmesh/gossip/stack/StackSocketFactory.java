@@ -15,26 +15,20 @@ import org.jspecify.annotations.Nullable;
 /// JGroups' socket factory for `TCP` and `TUNNEL`. It hands out the two kinds of socket that they
 /// use, which speak the mesh's TLS. Without `insecure-gossip` it refuses all other kinds. It is a
 /// proxy so that this also holds for the kinds that a later JGroups adds.
-final class StackSocketFactory implements InvocationHandler {
+///
+/// @param plain handles all other calls
+record StackSocketFactory(StackSockets sockets, StackSettings settings, SocketFactory plain)
+        implements InvocationHandler {
     /// The service name of a UDP socket that `TUNNEL` opens only to get a unique port number.
     /// `TUNNEL` never reads from it.
     private static final String TUNNEL_NUMBER = "jgroups.tunnel.ucast_sock";
-
-    private final SocketFactory plain = new DefaultSocketFactory();
-    private final StackSockets sockets;
-    private final StackSettings settings;
-
-    private StackSocketFactory(StackSockets sockets, StackSettings settings) {
-        this.sockets = sockets;
-        this.settings = settings;
-    }
 
     static SocketFactory of(StackSockets sockets, StackSettings settings) {
         return (SocketFactory)
                 Proxy.newProxyInstance(
                         SocketFactory.class.getClassLoader(),
                         new Class<?>[] {SocketFactory.class},
-                        new StackSocketFactory(sockets, settings));
+                        new StackSocketFactory(sockets, settings, new DefaultSocketFactory()));
     }
 
     @Override

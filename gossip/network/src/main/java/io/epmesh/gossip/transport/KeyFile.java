@@ -20,7 +20,7 @@ public final class KeyFile {
 
     private final Optional<Path> file;
     private MeshKey key;
-    private KeyFileVersion version;
+    private KeyFileVersion version = UNSEEN;
 
     /// Detects changes of a file without reading it.
     ///
@@ -32,15 +32,10 @@ public final class KeyFile {
         }
     }
 
-    private KeyFile(Optional<Path> file, MeshKey key, KeyFileVersion version) {
-        this.file = file;
-        this.key = key;
-        this.version = version;
-    }
-
     /// Reads the key. A key from an environment variable or a pipe is never read again.
-    public static KeyFile open(KeySource source) throws IOException {
-        return new KeyFile(source.file(), source.read(), UNSEEN);
+    public KeyFile(KeySource source) throws IOException {
+        file = source.file();
+        key = source.read();
     }
 
     public MeshKey key() {

@@ -119,7 +119,7 @@ class DefaultNetworkTest {
         ServerSocket taken = new ServerSocket(port, 1, loopback);
         try (TestPeer peer = TestPeer.start(settings("test", 1, loopback, port))) {
             peer.awaitFailedJoins(1);
-            assertThat(peer.network.localAddress()).isEmpty();
+            assertThat(peer.localAddress()).isEmpty();
             taken.close();
             peer.awaitMembers(1);
             assertThat(peer.address()).isEqualTo(new InetSocketAddress(loopback, port));

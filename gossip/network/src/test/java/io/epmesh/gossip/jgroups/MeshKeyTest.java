@@ -214,7 +214,7 @@ class MeshKeyTest {
     @Test
     void keyFile_spoiledWhileRunning_keepsTheLastGoodKey() throws Exception {
         Path file = write("spoiled", Files.readString(first));
-        KeyFile watched = KeyFile.open(KeySource.of(file));
+        KeyFile watched = new KeyFile(KeySource.of(file));
         MeshKey good = watched.key();
         Files.writeString(file, "no key at all");
         assertThat(watched.isChanged()).isFalse();

@@ -57,6 +57,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     private Set<PeerId> members = Set.of();
 
     private long longestGap;
+    private volatile Optional<InetSocketAddress> bound = Optional.empty();
 
     /// Another peer, as passed on to others: `ID INCARNATION ADDRESS PORT`.
     private record Met(String line, long at) {}
@@ -64,17 +65,22 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     private TestPeer(NetworkSettings settings, Timing timing) {
         this.settings = settings;
         id = settings.self();
-        network = new DefaultNetwork(settings, (_, _) -> {}, _ -> keys.incrementAndGet(), timing);
+        network =
+                new DefaultNetwork(
+                        settings,
+                        (at, _) -> bound = Optional.of(at),
+                        _ -> keys.incrementAndGet(),
+                        timing);
         network.start(this);
         var _ = talker.scheduleWithFixedDelay(this::talk, 0, HELLO_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /// Sends the list of peers to all known peers, and to any peer at a seed.
     synchronized void talk() {
-        if (network.localAddress().isEmpty()) {
+        if (localAddress().isEmpty()) {
             return;
         }
-        InetSocketAddress place = settings.place().get().listens(network.localAddress().get());
+        InetSocketAddress place = settings.place().get().listens(localAddress().get());
         String own =
                 "%s %d %s %d"
                         .formatted(
@@ -297,13 +303,17 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         await("failed join", peer -> peer.network.failedJoins() >= count);
     }
 
+    /// Where this peer listens; empty until it is bound.
+    Optional<InetSocketAddress> localAddress() {
+        return bound;
+    }
+
     /// Waits until this peer listens at `address`.
     void awaitAddress(InetAddress address) throws InterruptedException, TimeoutException {
         await(
                 "address " + address,
                 peer ->
-                        peer.network
-                                .localAddress()
+                        peer.localAddress()
                                 .filter(it -> it.getAddress().equals(address))
                                 .isPresent());
     }
@@ -314,8 +324,8 @@ final class TestPeer implements Network.Listener, AutoCloseable {
 
     /// Waits until this peer listens, and returns its address.
     InetSocketAddress address() throws InterruptedException, TimeoutException {
-        await("address", peer -> peer.network.localAddress().isPresent());
-        return network.localAddress().orElseThrow();
+        await("address", peer -> peer.localAddress().isPresent());
+        return localAddress().orElseThrow();
     }
 
     synchronized Set<PeerId> members() {
