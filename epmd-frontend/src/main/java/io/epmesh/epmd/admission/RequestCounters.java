@@ -2,6 +2,7 @@ package io.epmesh.epmd.admission;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Counts events on the event loop. Any thread may read the counts.
@@ -47,10 +48,6 @@ public final class RequestCounters {
     }
 
     private LongAdder adder(Event event) {
-        LongAdder adder = counts.get(event);
-        if (adder == null) {
-            throw new AssertionError("no counter for " + event);
-        }
-        return adder;
+        return Objects.requireNonNull(counts.get(event));
     }
 }

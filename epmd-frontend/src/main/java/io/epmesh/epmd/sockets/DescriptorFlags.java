@@ -1,10 +1,11 @@
 package io.epmesh.epmd.sockets;
 
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import io.epmesh.base.system.Libc;
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,20 +53,11 @@ final class DescriptorFlags {
         return flags >= 0 && fcntl(descriptor, F_SETFL, flags | O_NONBLOCK) == 0;
     }
 
-    // `downcallHandle` is restricted because a wrong signature would crash the JVM. The signature
-    // below matches `fcntl`.
-    @SuppressWarnings("restricted")
     private static int fcntl(int descriptor, int command, int argument) {
-        Linker linker = Linker.nativeLinker();
-        MemorySegment function = linker.defaultLookup().findOrThrow("fcntl");
         MethodHandle call =
-                linker.downcallHandle(
-                        function,
-                        FunctionDescriptor.of(
-                                ValueLayout.JAVA_INT,
-                                ValueLayout.JAVA_INT,
-                                ValueLayout.JAVA_INT,
-                                ValueLayout.JAVA_INT),
+                Libc.function(
+                        "fcntl",
+                        FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT),
                         Linker.Option.firstVariadicArg(2));
         try {
             return (int) call.invokeExact(descriptor, command, argument);

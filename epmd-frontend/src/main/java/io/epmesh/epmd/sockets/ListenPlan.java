@@ -1,8 +1,12 @@
 package io.epmesh.epmd.sockets;
 
+import static io.epmesh.base.network.Addresses.ANY_V4;
+import static io.epmesh.base.network.Addresses.ANY_V6;
+import static io.epmesh.base.network.Addresses.LOOPBACK_V4;
+import static io.epmesh.base.network.Addresses.LOOPBACK_V6;
+
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,12 +44,6 @@ public final class ListenPlan {
         }
     }
 
-    private static final InetAddress ANY_V4 = literal(new byte[4]);
-    private static final InetAddress ANY_V6 = literal(new byte[16]);
-    private static final InetAddress LOOPBACK_V4 = literal(new byte[] {127, 0, 0, 1});
-    private static final InetAddress LOOPBACK_V6 =
-            literal(new byte[] {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1});
-
     private ListenPlan() {}
 
     /// The sockets to open for the configured addresses.
@@ -77,13 +75,5 @@ public final class ListenPlan {
             }
         }
         return List.copyOf(plan);
-    }
-
-    private static InetAddress literal(byte[] bytes) {
-        try {
-            return InetAddress.getByAddress(bytes);
-        } catch (UnknownHostException e) {
-            throw new AssertionError("4 or 16 bytes are an address", e);
-        }
     }
 }
