@@ -1,5 +1,7 @@
 package io.epmesh.epmd.protocol;
 
+import io.netty.buffer.ByteBuf;
+
 /// What a node tells EPMD about itself, and what a lookup of it returns.
 ///
 /// @param port PortNo, on which it accepts distribution connections, 0..65535 (0: it accepts none)
@@ -44,5 +46,15 @@ public record PortInfo(
     /// The same entry with another Extra field.
     public PortInfo withExtra(Extra newExtra) {
         return new PortInfo(port, nodeType, protocol, highestVersion, lowestVersion, newExtra);
+    }
+
+    /// Writes the fields from PortNo to Extra, which ALIVE2_REQ and PORT2_RESP have in common.
+    void writeTo(ByteBuf out, NodeName name) {
+        byte[] bytes = name.toBytes();
+        out.writeShort(port).writeByte(nodeType).writeByte(protocol);
+        out.writeShort(highestVersion).writeShort(lowestVersion);
+        out.writeShort(bytes.length).writeBytes(bytes);
+        out.writeShort(extra.length());
+        extra.writeTo(out);
     }
 }

@@ -144,7 +144,7 @@ public final class RequestCodec {
         int lengthAt = out.writerIndex();
         out.writeShort(0);
         switch (request) {
-            case Alive2(NodeName name, PortInfo info) -> alive2(name, info, out);
+            case Alive2(NodeName name, PortInfo info) -> info.writeTo(out.writeByte(ALIVE2), name);
             case PortPlease2(NodeName name) ->
                     out.writeByte(PORT_PLEASE2).writeBytes(name.toBytes());
             case Names() -> out.writeByte(NAMES);
@@ -155,15 +155,5 @@ public final class RequestCodec {
                     throw new IllegalArgumentException("request: " + request + " (cannot be sent)");
         }
         out.setShort(lengthAt, out.writerIndex() - lengthAt - 2);
-    }
-
-    private static void alive2(NodeName name, PortInfo info, ByteBuf out) {
-        byte[] bytes = name.toBytes();
-        out.writeByte(ALIVE2).writeShort(info.port());
-        out.writeByte(info.nodeType()).writeByte(info.protocol());
-        out.writeShort(info.highestVersion()).writeShort(info.lowestVersion());
-        out.writeShort(bytes.length).writeBytes(bytes);
-        out.writeShort(info.extra().length());
-        info.extra().writeTo(out);
     }
 }

@@ -42,7 +42,8 @@ public final class ResponseCodec {
     public static void encode(EpmdResponse response, ByteBuf out) {
         switch (response) {
             case Alive2Result result -> alive2(result, out);
-            case PortFound(NodeName name, PortInfo info) -> port2(name, info, out);
+            case PortFound(NodeName name, PortInfo info) ->
+                    info.writeTo(out.writeByte(PORT2_RESP).writeByte(0), name);
             case PortNotFound() -> out.writeByte(PORT2_RESP).writeByte(1);
             case NamesListing(int epmdPort, List<NamedPort> names) -> {
                 out.writeInt(epmdPort);
@@ -63,16 +64,6 @@ public final class ResponseCodec {
         } else {
             out.writeByte(ALIVE2_RESP).writeByte(reply.result()).writeShort((int) reply.creation());
         }
-    }
-
-    private static void port2(NodeName name, PortInfo info, ByteBuf out) {
-        byte[] bytes = name.toBytes();
-        out.writeByte(PORT2_RESP).writeByte(0).writeShort(info.port());
-        out.writeByte(info.nodeType()).writeByte(info.protocol());
-        out.writeShort(info.highestVersion()).writeShort(info.lowestVersion());
-        out.writeShort(bytes.length).writeBytes(bytes);
-        out.writeShort(info.extra().length());
-        info.extra().writeTo(out);
     }
 
     private static void line(NamedPort each, ByteBuf out) {
