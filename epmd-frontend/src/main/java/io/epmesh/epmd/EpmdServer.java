@@ -20,7 +20,6 @@ import io.epmesh.epmd.requests.ConnectionSetup;
 import io.epmesh.epmd.requests.Directory;
 import io.epmesh.epmd.requests.Extension;
 import io.epmesh.epmd.requests.FastLookupHandler;
-import io.epmesh.epmd.requests.ListenerPipeline;
 import io.epmesh.epmd.requests.RequestHandler;
 import io.epmesh.epmd.requests.RequestReads;
 import io.epmesh.epmd.sockets.InheritedSockets;
@@ -30,6 +29,8 @@ import io.epmesh.epmd.sockets.ServiceManager;
 import io.epmesh.epmd.sockets.Transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
@@ -180,7 +181,7 @@ public final class EpmdServer implements AutoCloseable {
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childOption(ChannelOption.RECVBUF_ALLOCATOR, new RequestReads())
                         .handler(
-                                new ListenerPipeline(
+                                listenerPipeline(
                                         new AcceptFaultHandler(pending, counters),
                                         new ReplyDelay(settings.replyDelay()),
                                         new FastLookupHandler(
@@ -213,6 +214,16 @@ public final class EpmdServer implements AutoCloseable {
                                 counters,
                                 manager,
                                 timing));
+            }
+        };
+    }
+
+    /// Netty adds its acceptor after these handlers, and passes connections to [ConnectionSetup].
+    private static ChannelHandler listenerPipeline(ChannelHandler... handlers) {
+        return new ChannelInitializer<Channel>() {
+            @Override
+            protected void initChannel(Channel listener) {
+                listener.pipeline().addLast(handlers);
             }
         };
     }

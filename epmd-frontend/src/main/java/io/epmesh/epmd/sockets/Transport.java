@@ -26,60 +26,8 @@ import java.util.concurrent.TimeUnit;
 /// The Netty transport of the EPMD port: epoll on Linux, NIO elsewhere. Creates the listeners, and
 /// holds the socket operations that differ between the two.
 public enum Transport {
-    EPOLL(Poller.EPOLL) {
-        @Override
-        public ServerChannel listener(Family family) {
-            if (family == Family.IPV4) {
-                return new EpollServerSocketChannel(SocketProtocolFamily.INET);
-            }
-            EpollServerSocketChannel channel = new EpollServerSocketChannel();
-            if (family == Family.IPV6) {
-                channel.config().setOption(IPV6_V6ONLY, 1);
-            }
-            return channel;
-        }
-
-        @Override
-        public boolean supportsIpv6Only() {
-            return true;
-        }
-
-        @Override
-        public Optional<ServerChannel> inherited(int descriptor) {
-            try {
-                EpollServerSocketChannel channel = new EpollServerSocketChannel(descriptor);
-                boolean listens =
-                        channel.localAddress() != null
-                                && Objects.equals(channel.config().getOption(SO_ACCEPTCONN), 1);
-                return listens && DescriptorFlags.prepareForEventLoop(descriptor)
-                        ? Optional.of(channel)
-                        : Optional.empty();
-            } catch (ChannelException notASocket) {
-                return Optional.empty();
-            }
-        }
-    },
-    NIO(Poller.NIO) {
-        @Override
-        public ServerChannel listener(Family family) {
-            return family == Family.IPV4
-                    ? new NioServerSocketChannel(
-                            SelectorProvider.provider(), SocketProtocolFamily.INET)
-                    : new NioServerSocketChannel();
-        }
-
-        // The JDK has no socket option for IPV6_V6ONLY.
-        @Override
-        public boolean supportsIpv6Only() {
-            return false;
-        }
-
-        // The JDK cannot create a channel from an arbitrary file descriptor.
-        @Override
-        public Optional<ServerChannel> inherited(int descriptor) {
-            return Optional.empty();
-        }
-    };
+    EPOLL(Poller.EPOLL),
+    NIO(Poller.NIO);
 
     /// Linux's SOL_SOCKET and SO_ACCEPTCONN: 1 on a socket that listens.
     private static final IntegerUnixChannelOption SO_ACCEPTCONN =
@@ -116,14 +64,47 @@ public enum Transport {
     }
 
     /// A new, unbound listener.
-    public abstract ServerChannel listener(Family family);
+    public ServerChannel listener(Family family) {
+        if (this == NIO) {
+            return family == Family.IPV4
+                    ? new NioServerSocketChannel(
+                            SelectorProvider.provider(), SocketProtocolFamily.INET)
+                    : new NioServerSocketChannel();
+        }
+        if (family == Family.IPV4) {
+            return new EpollServerSocketChannel(SocketProtocolFamily.INET);
+        }
+        EpollServerSocketChannel channel = new EpollServerSocketChannel();
+        if (family == Family.IPV6) {
+            channel.config().setOption(IPV6_V6ONLY, 1);
+        }
+        return channel;
+    }
 
-    /// Whether a listener can be restricted to IPv6 with `IPV6_V6ONLY`.
-    public abstract boolean supportsIpv6Only();
+    /// Whether a listener can be restricted to IPv6 with `IPV6_V6ONLY`, which the JDK lacks.
+    public boolean supportsIpv6Only() {
+        return this == EPOLL;
+    }
 
     /// A listener for an inherited socket. Returns empty if the descriptor is not a listening TCP
     /// socket, or if this transport cannot use descriptors.
-    public abstract Optional<ServerChannel> inherited(int descriptor);
+    public Optional<ServerChannel> inherited(int descriptor) {
+        if (this == NIO) {
+            // The JDK cannot create a channel from an arbitrary file descriptor.
+            return Optional.empty();
+        }
+        try {
+            EpollServerSocketChannel channel = new EpollServerSocketChannel(descriptor);
+            boolean listens =
+                    channel.localAddress() != null
+                            && Objects.equals(channel.config().getOption(SO_ACCEPTCONN), 1);
+            return listens && DescriptorFlags.prepareForEventLoop(descriptor)
+                    ? Optional.of(channel)
+                    : Optional.empty();
+        } catch (ChannelException notASocket) {
+            return Optional.empty();
+        }
+    }
 
     /// Turns on TCP keep-alive. With epoll, the connection is closed about 30 seconds after the
     /// remote host has stopped responding.
