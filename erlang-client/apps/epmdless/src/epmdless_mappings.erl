@@ -24,7 +24,7 @@ add(Node, Where, Port) ->
 add_own(_Node, _Where, Port) when not is_integer(Port); Port < 1; Port > 65535 ->
     {error, {bad_port, Port}};
 add_own(Node, Where, Port) ->
-    case {parse(Node), given(Where)} of
+    case {epmesh_text:parse_node(Node), given(Where)} of
         {{ok, Full, _Short, Named}, {ok, undefined}} ->
             change(Full, undefined, resolve(Named), Port);
         {{ok, Full, _Short, _Named}, {ok, Host}} ->
@@ -38,22 +38,12 @@ add_own(Node, Where, Port) ->
 change(Node, Host, Address, Port) ->
     epmdless_sharing:change(Node, #{host => Host, address => Address, port => Port}).
 
-given(named) ->
-    {ok, undefined};
-given({at, Host}) ->
-    Text =
-        case is_tuple(Host) of
-            true -> inet:ntoa(Host);
-            false -> Host
-        end,
-    case epmesh_text:to_binary(Text) of
-        {ok, Binary} when Binary =/= <<>> -> {ok, Binary};
-        _ -> {error, {bad_host, Host}}
-    end.
+given(named) -> {ok, undefined};
+given({at, Host}) -> epmesh_text:parse_host(Host).
 
 -spec remove(epmesh:name()) -> ok | {error, term()}.
 remove(Node) ->
-    case {has_own(), parse(Node)} of
+    case {has_own(), epmesh_text:parse_node(Node)} of
         {true, {ok, Full, Short, Host}} ->
             lists:foreach(fun remove_own/1, [Full | aliases(Full, Short, Host)]);
         {true, error} ->
@@ -132,7 +122,7 @@ set(Nodes) ->
     end.
 
 replace(Before, Nodes) ->
-    Kept = [Full || {Node, _} <- Nodes, {ok, Full, _, _} <- [parse(Node)]],
+    Kept = [Full || {Node, _} <- Nodes, {ok, Full, _, _} <- [epmesh_text:parse_node(Node)]],
     Removed = [remove(Node) || Node <- Before -- Kept],
     Added = [add_or_skip(Node, Port) || {Node, Port} <- Nodes],
     case lists:keyfind(error, 1, Removed ++ Added) of
@@ -158,17 +148,6 @@ with_mappings(Do) ->
 
 has_own() ->
     whereis(epmesh_sup) =/= undefined andalso epmesh_self:is_epmdless().
-
-parse(Node) ->
-    case epmesh_text:to_binary(Node) of
-        {ok, Full} ->
-            case binary:split(Full, <<"@">>, [global]) of
-                [Short, Host] when Short =/= <<>>, Host =/= <<>> -> {ok, Full, Short, Host};
-                _ -> error
-            end;
-        error ->
-            error
-    end.
 
 %% Returns undefined if this node cannot resolve the host. The peer may still be able to.
 resolve(Host) ->

@@ -69,15 +69,10 @@ add_node(Node, Port) ->
 %% @doc Like add_node/2, for a node whose host or address differs from the host in its name.
 -spec add_node(name(), Host :: inet:ip_address() | epmesh_text:text(), inet:port_number()) ->
     ok | {error, reason()}.
-add_node(Node, Host, Port) when is_tuple(Host) ->
-    case inet:ntoa(Host) of
-        {error, einval} -> {error, {bad_host, Host}};
-        Text -> add(Node, list_to_binary(Text), Port)
-    end;
 add_node(Node, Host, Port) ->
-    case epmesh_text:to_binary(Host) of
-        {ok, Text} when Text =/= <<>> -> add(Node, Text, Port);
-        _ -> {error, {bad_host, Host}}
+    case epmesh_text:parse_host(Host) of
+        {ok, Text} -> add(Node, Text, Port);
+        {error, _} = Error -> Error
     end.
 
 add(_Node, _Host, Port) when not is_integer(Port); Port < 1; Port > 65535 ->
@@ -208,14 +203,9 @@ diagnose(Node) ->
     end).
 
 with_name(Node, Do) ->
-    case epmesh_text:to_binary(Node) of
-        {ok, Name} ->
-            case binary:split(Name, <<"@">>, [global]) of
-                [Short, Host] when Short =/= <<>>, Host =/= <<>> -> Do(Name);
-                _ -> {error, {bad_name, Node}}
-            end;
-        error ->
-            {error, {bad_name, Node}}
+    case epmesh_text:parse_node(Node) of
+        {ok, Name, _Short, _Host} -> Do(Name);
+        error -> {error, {bad_name, Node}}
     end.
 
 write(Request) ->

@@ -1,7 +1,7 @@
 %% Converts names from users and the kernel to the wire's form.
 -module(epmesh_text).
 
--export([to_binary/1, full_name/2, means_loopback/1]).
+-export([to_binary/1, full_name/2, parse_node/1, parse_host/1, means_loopback/1]).
 
 -export_type([text/0]).
 
@@ -15,6 +15,32 @@ full_name(Name, Host) ->
             {ok, <<Short/binary, $@, HostPart/binary>>};
         _ ->
             error
+    end.
+
+%% Checks a full name, and returns it with its two parts.
+-spec parse_node(term()) -> {ok, Full :: binary(), Short :: binary(), Host :: binary()} | error.
+parse_node(Node) ->
+    case to_binary(Node) of
+        {ok, Full} ->
+            case binary:split(Full, <<"@">>, [global]) of
+                [Short, Host] when Short =/= <<>>, Host =/= <<>> -> {ok, Full, Short, Host};
+                _ -> error
+            end;
+        error ->
+            error
+    end.
+
+%% Converts a host name or an IP address to a binary.
+-spec parse_host(term()) -> {ok, binary()} | {error, {bad_host, term()}}.
+parse_host(Host) ->
+    Text =
+        case is_tuple(Host) of
+            true -> inet:ntoa(Host);
+            false -> Host
+        end,
+    case to_binary(Text) of
+        {ok, Binary} when Binary =/= <<>> -> {ok, Binary};
+        _ -> {error, {bad_host, Host}}
     end.
 
 %% Converts an atom, string or binary to a UTF-8 binary. Returns error for other terms.
