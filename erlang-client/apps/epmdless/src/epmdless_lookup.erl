@@ -15,8 +15,7 @@
 -type fallback() :: epmdless_port:fallback().
 -type name() :: epmesh_text:text().
 -type host() :: epmdless_mappings:host().
--type found() ::
-    {ok, inet:ip_address(), inet:port_number(), 5..6} | {ok, inet:ip_address()} | {error, term()}.
+-type found() :: epmesh_lookup:found().
 -type port_found() ::
     {port, inet:port_number(), non_neg_integer()} | noport | closed | {error, term()}.
 
@@ -74,7 +73,7 @@ fixed_port(Name, Host) ->
 
 by_name(Name, Host, Family, Fallback, {ok, _, _, _} = InMesh) when Fallback =/= none ->
     {ok, Node} = epmesh_text:full_name(Name, Host),
-    case entry(Node, epmesh_self:is_forwarded()) of
+    case not epmesh_self:is_forwarded() andalso epmesh_directory:lookup(Node) of
         {ok, #{source := mapping, type := normal} = Entry} ->
             case is_relay(InMesh, Entry) of
                 true -> InMesh;
@@ -93,9 +92,6 @@ by_name(Name, Host, Family, _Fallback, {error, eafnosupport} = Error) ->
     end;
 by_name(_Name, _Host, _Family, _Fallback, InMesh) ->
     InMesh.
-
-entry(_Node, _IsForwarded = true) -> {error, forwarded};
-entry(Node, false) -> epmesh_directory:lookup(Node).
 
 %% Whether the lookup returned a listener of the local relay, which must not be bypassed. Those
 %% listeners are on loopback. Their ports can equal the registered port only by chance, and only for
@@ -144,7 +140,7 @@ fall_back(_Host, _First, Endpoint) ->
 %% {error, timeout} so that the caller uses Known. Otherwise waits for the name server.
 resolve_or_use(Host, Family, Known) ->
     {_, Query} = spawn_monitor(fun() -> exit(epmesh_lookup:resolve(Host, Family)) end),
-    case await(Query, ms(resolve)) of
+    case epmesh_resolver:await(Query, ms(resolve), pending) of
         pending -> use_or_await(Query, Host, Family, Known);
         Answer -> Answer
     end.
@@ -156,13 +152,7 @@ use_or_await(Query, Host, Family, Known) ->
             _ = spawn(fun() -> check_late_answer(Host, Family, Known) end),
             {error, timeout};
         _ ->
-            await(Query, infinity)
-    end.
-
-await(Query, Timeout) ->
-    receive
-        {'DOWN', Query, process, _, Answer} -> Answer
-    after Timeout -> pending
+            epmesh_resolver:await(Query)
     end.
 
 %% Waits for the slow name server, and warns if the name resolves to an address other than the one

@@ -258,13 +258,10 @@ connect({Address, Port}) ->
 
 %% If the connection goes through the peer, only the peer knows why a node is unreachable.
 check_via(Node) ->
-    case is_carried(Node) of
-        true -> check_carrier(epmesh_exchange:check(Node));
-        false -> ok
+    case is_carried(Node) andalso epmesh_exchange:check(Node) of
+        {error, Reason} -> pang(via, #{reason => Reason});
+        _ReachedOrNotCarried -> ok
     end.
-
-check_carrier(ok) -> ok;
-check_carrier({error, Reason}) -> pang(via, #{reason => Reason}).
 
 is_carried(Node) ->
     not epmesh_situation:fact(dials_directly) orelse

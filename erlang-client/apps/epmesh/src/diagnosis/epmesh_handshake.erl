@@ -81,7 +81,9 @@ try_names({Purpose, Number} = Name, Node, Endpoint, FindAgain, Transport) ->
 -spec handshake(link(), name(), Node :: binary()) -> result() | in_use.
 handshake({Module, _Socket, _Bits} = Link, {Purpose, _} = Name, Node) ->
     Text = text(Name),
-    case exchange(Link, <<$N, ?FLAGS:64, 0:32, (byte_size(Text)):16, Text/binary>>) of
+    %% If sending fails, receiving fails too, and reports a more useful reason.
+    _ = send(Link, <<$N, ?FLAGS:64, 0:32, (byte_size(Text)):16, Text/binary>>),
+    case recv(Link) of
         {ok, <<"sok", _OrSimultaneous/bits>>} -> answer_challenge(Link, Name, Node, recv(Link));
         {ok, Status} when Status =:= <<"snok">>; Status =:= <<"salive">> -> in_use;
         {ok, <<"snot_allowed">>} -> not_allowed;
@@ -171,11 +173,6 @@ cookie(Node) ->
     catch
         error:badarg -> auth:get_cookie(node())
     end.
-
-exchange(Link, Message) ->
-    %% If sending fails, receiving fails too, and reports a more useful reason.
-    _ = send(Link, Message),
-    recv(Link).
 
 send({Module, Socket, Bits}, Message) ->
     Module:send(Socket, <<(byte_size(Message)):Bits, Message/binary>>).

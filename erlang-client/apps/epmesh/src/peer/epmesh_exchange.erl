@@ -17,8 +17,7 @@
 -type prepare() :: fun((gen_tcp:socket(), fun((epmesh_codec:request()) -> result())) -> result()).
 -type result() :: {ok, term()} | {error, epmesh_session:failure()}.
 
--spec ask(epmesh_codec:request(), Timeout :: pos_integer()) ->
-    {ok, term()} | {error, epmesh_session:failure()}.
+-spec ask(epmesh_codec:request(), Timeout :: pos_integer()) -> result().
 ask(Request, Timeout) ->
     closed(exchange(<<>>, Request, Timeout)).
 
@@ -37,8 +36,7 @@ ask_with_lag(Request, Check, Timeout) ->
 
 %% Sends a request with this node's name in the hello. The long-lived session cannot be used for
 %% this, because it may have been opened during the boot, before the node had a name.
--spec ask_as_node(epmesh_codec:request(), Timeout :: pos_integer()) ->
-    {ok, term()} | {error, epmesh_session:failure()}.
+-spec ask_as_node(epmesh_codec:request(), Timeout :: pos_integer()) -> result().
 ask_as_node(Request, Timeout) ->
     closed(exchange(epmesh_self:name(), Request, Timeout)).
 
@@ -49,8 +47,7 @@ closed(Error) ->
     Error.
 
 %% Like ask_as_node/2, over an open socket to another host's peer. The caller closes the socket.
--spec ask_over(gen_tcp:socket(), epmesh_codec:request(), Timeout :: pos_integer()) ->
-    {ok, term()} | {error, epmesh_session:failure()}.
+-spec ask_over(gen_tcp:socket(), epmesh_codec:request(), Timeout :: pos_integer()) -> result().
 ask_over(Socket, Request, Timeout) ->
     ask_over(Socket, Request, fun any_peer/1, Timeout).
 

@@ -10,26 +10,24 @@
 
 -export_type([endpoint/0]).
 
--define(NAMES, epmesh_names).
-
 %% If the peer does not know the address, this has a host name instead.
 -type endpoint() :: {inet:ip_address() | string(), inet:port_number(), Version :: 5..6}.
 
 -spec create() -> ok.
 create() ->
-    ?NAMES = ets:new(?NAMES, [named_table, public, {read_concurrency, true}]),
+    ?MODULE = ets:new(?MODULE, [named_table, public, {read_concurrency, true}]),
     ok.
 
 -spec delete() -> ok.
 delete() ->
-    true = ets:delete(?NAMES),
+    true = ets:delete(?MODULE),
     ok.
 
 %% Stores a record, and returns whether the name is new (`up`), `changed` or the `same`.
 -spec put(epmesh_codec:node_record(), non_neg_integer()) -> up | changed | same.
 put({Node, Endpoint, Record}, Generation) ->
-    Before = ets:lookup(?NAMES, Node),
-    true = ets:insert(?NAMES, {Node, Endpoint, Record, Generation}),
+    Before = ets:lookup(?MODULE, Node),
+    true = ets:insert(?MODULE, {Node, Endpoint, Record, Generation}),
     case Before of
         [] -> up;
         [{_, _, Record, _}] -> same;
@@ -39,20 +37,20 @@ put({Node, Endpoint, Record}, Generation) ->
 %% Returns the removed record, if any.
 -spec remove(binary()) -> [epmesh_codec:node_record()].
 remove(Node) ->
-    [{Node, Endpoint, Record} || {_, Endpoint, Record, _} <- ets:take(?NAMES, Node)].
+    [{Node, Endpoint, Record} || {_, Endpoint, Record, _} <- ets:take(?MODULE, Node)].
 
 -spec set_generation(binary(), non_neg_integer()) -> boolean().
 set_generation(Node, Generation) ->
-    ets:update_element(?NAMES, Node, {4, Generation}).
+    ets:update_element(?MODULE, Node, {4, Generation}).
 
 %% The names of earlier generations.
 -spec older(non_neg_integer()) -> [binary()].
 older(Generation) ->
-    ets:select(?NAMES, [{{'$1', '_', '_', '$2'}, [{'<', '$2', Generation}], ['$1']}]).
+    ets:select(?MODULE, [{{'$1', '_', '_', '$2'}, [{'<', '$2', Generation}], ['$1']}]).
 
 -spec find(binary()) -> epmesh_codec:node_record() | undefined.
 find(Node) ->
-    try ets:lookup(?NAMES, Node) of
+    try ets:lookup(?MODULE, Node) of
         [{_, Endpoint, Record, _}] -> {Node, Endpoint, Record};
         [] -> undefined
     catch
@@ -76,7 +74,7 @@ generation(Node) ->
 
 column(Node, Position) ->
     try
-        ets:lookup_element(?NAMES, Node, Position)
+        ets:lookup_element(?MODULE, Node, Position)
     catch
         %% The node has no row, or the table does not exist because the client is not started.
         error:badarg -> undefined
@@ -90,7 +88,7 @@ entries(Patterns) ->
 matching([]) ->
     [];
 matching(Patterns) ->
-    try ets:select(?NAMES, [{{'$1', '_', '_', '_'}, [], ['$1']}]) of
+    try ets:select(?MODULE, [{{'$1', '_', '_', '_'}, [], ['$1']}]) of
         Nodes -> [Node || Node <- Nodes, epmesh_pattern:matches(Node, Patterns)]
     catch
         error:badarg -> []
@@ -98,4 +96,4 @@ matching(Patterns) ->
 
 -spec size() -> non_neg_integer().
 size() ->
-    ets:info(?NAMES, size).
+    ets:info(?MODULE, size).

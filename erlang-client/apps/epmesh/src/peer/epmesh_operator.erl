@@ -86,7 +86,7 @@ or_named(Given, _File) ->
 
 given_token() ->
     case file() of
-        none ->
+        undefined ->
             none;
         {ok, File} ->
             case token(File) of
@@ -99,10 +99,7 @@ file() ->
     case os:getenv("EPMESH_OPERATOR_FILE", "") of
         "" ->
             _ = ensure_loaded(),
-            case application:get_env(epmesh, operator_file) of
-                {ok, File} -> {ok, File};
-                undefined -> none
-            end;
+            application:get_env(epmesh, operator_file);
         File ->
             {ok, File}
     end.

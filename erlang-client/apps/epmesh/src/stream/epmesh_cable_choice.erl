@@ -117,9 +117,7 @@ step({offered, Cable, Number, Opening}, _Now, #choice{status = Status} = S) when
     Status =/= ended, Number > S#choice.number
 ->
     use([{reset, Old} || Old <- [S#choice.cable], Old =/= none], Cable, Number, Opening, S);
-step({dialled, Unwanted, _StartedAt, _Opening}, _Now, S) ->
-    {[{close, Unwanted}], S};
-step({offered, Unwanted, _Number, _Opening}, _Now, S) ->
+step({Kind, Unwanted, _, _Opening}, _Now, S) when Kind =:= dialled; Kind =:= offered ->
     {[{close, Unwanted}], S};
 step(_Event, _Now, #choice{status = ended} = S) ->
     {[], S};

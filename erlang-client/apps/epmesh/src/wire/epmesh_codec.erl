@@ -419,22 +419,18 @@ answer(3, Body) ->
 answer(4, Body) ->
     part(Body, fun epmesh_entry_codec:mapping/1);
 answer(13, Body) ->
-    {Joined, _} = bool(Body),
-    {joined, Joined};
+    {joined, flag(Body)};
 answer(22, Body) ->
-    {Knows, _} = bool(Body),
-    {knows_mesh, Knows};
+    {knows_mesh, flag(Body)};
 answer(24, Body) ->
     {File, B1} = string_field(Body),
     {Nonce, B2} = string_field(B1),
     {Proof, _} = string_field(B2),
     {challenge, File, Nonce, Proof};
 answer(16, Body) ->
-    {IsReserved, _} = bool(Body),
-    {reserved, IsReserved};
+    {reserved, flag(Body)};
 answer(17, Body) ->
-    {LeadsHere, _} = bool(Body),
-    {leads_here, LeadsHere};
+    {leads_here, flag(Body)};
 answer(21, Body) ->
     {Addresses, B1} = optional_field(Body, fun addresses/1),
     {Required, _} = epmesh_fields:u8(B1),
@@ -469,6 +465,8 @@ answer(Done, _) when Done =:= 14; Done =:= 15; Done =:= 25; Done >= 41, Done =< 
     ok;
 answer(_, _) ->
     unknown.
+
+flag(Body) -> element(1, bool(Body)).
 
 part(Body, Read) ->
     {More, B1} = bool(Body),
