@@ -2,7 +2,6 @@ package io.epmesh.core.adoption;
 
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.SavedPort;
-import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.mesh.DataDirectory;
 import io.epmesh.epmd.handshake.DistributionHandshake;
@@ -48,13 +47,7 @@ public final class EpmdImport {
                 new DistributionHandshake(
                         deadlines.of(DistributionHandshake.DEFAULT_DEADLINE), () -> tls);
         try {
-            Takeover takeover =
-                    new Takeover(
-                            port,
-                            ListeningSockets::read,
-                            handshake,
-                            configuration.epmd()::mayProbe,
-                            deadlines);
+            Takeover takeover = Takeover.of(configuration.epmd(), handshake, deadlines);
             return switch (takeover.inspect()) {
                 case Takeover.Found.Nothing() -> {
                     LOG.log(

@@ -66,8 +66,13 @@ public final class PortHolder {
                 || SocketHolders.of(socket).stream().anyMatch(it -> !it.program().equals("java"))) {
             return false;
         }
-        String address = listener.dialAddress().getHostAddress();
-        try (MeshClient _ = MeshClient.connect(address, port, deadlines.of("session", TIMEOUT))) {
+        return answersAsPeer(listener.dialAddress(), port, deadlines.of("session", TIMEOUT));
+    }
+
+    /// Whether the program on a port is an epmesh peer. A peer accepts a mesh session, while
+    /// Erlang's epmd disconnects.
+    static boolean answersAsPeer(InetAddress address, int port, Duration timeout) {
+        try (MeshClient _ = MeshClient.connect(address.getHostAddress(), port, timeout)) {
             return true;
         } catch (MeshClientException notAPeer) {
             return false;

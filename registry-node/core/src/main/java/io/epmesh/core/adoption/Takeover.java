@@ -1,8 +1,7 @@
 package io.epmesh.core.adoption;
 
+import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.SocketUnits;
-import io.epmesh.api.session.MeshClient;
-import io.epmesh.api.session.MeshClientException;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.ListeningSockets.Listener;
@@ -60,14 +59,6 @@ public final class Takeover {
     /// @param port where the other epmd listens, 1..65535
     /// @param sockets the current listening sockets; empty if the system does not list them
     /// @param mayProbe whether this process may connect to a node
-    public Takeover(
-            int port,
-            ListeningSockets.Source sockets,
-            DistributionHandshake handshake,
-            Predicate<PortInfo> mayProbe) {
-        this(port, sockets, handshake, mayProbe, Deadlines.ofThisProcess());
-    }
-
     Takeover(
             int port,
             ListeningSockets.Source sockets,
@@ -81,6 +72,13 @@ public final class Takeover {
         this.sockets = sockets;
         this.handshake = handshake;
         this.mayProbe = mayProbe;
+    }
+
+    /// Prepares the takeover of the configured port, which must not be 0.
+    public static Takeover of(
+            Configuration.Epmd epmd, DistributionHandshake handshake, Deadlines deadlines) {
+        return new Takeover(
+                epmd.port(), ListeningSockets::read, handshake, epmd::mayProbe, deadlines);
     }
 
     /// What listens on the port.
@@ -107,7 +105,7 @@ public final class Takeover {
         }
         return switch (epmd.names()) {
             case EpmdResult.Listed(int _, List<NamedPort> names) ->
-                    isPeer()
+                    PortHolder.answersAsPeer(Addresses.LOOPBACK_V4, port, timeout)
                             ? new Found.Foreign("another epmesh peer is using the port")
                             : new Found.Epmd(registrations(names));
             case EpmdResult.Ignored() ->
@@ -118,17 +116,6 @@ public final class Takeover {
                             : new Found.Foreign(
                                     "the program using the port is not an epmd: " + reason);
         };
-    }
-
-    /// Whether the program on the port is an epmesh peer. A peer accepts a mesh session, while
-    /// Erlang's epmd disconnects.
-    private boolean isPeer() {
-        try (MeshClient _ =
-                MeshClient.connect(Addresses.LOOPBACK_V4.getHostAddress(), port, timeout)) {
-            return true;
-        } catch (MeshClientException e) {
-            return false;
-        }
     }
 
     private List<SavedNode> registrations(List<NamedPort> names) {

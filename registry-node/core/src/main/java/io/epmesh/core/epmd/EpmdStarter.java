@@ -3,9 +3,9 @@ package io.epmesh.core.epmd;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.SavedPort;
 import io.epmesh.base.network.Addresses;
-import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SocketHolders;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.adoption.RestartRecovery;
 import io.epmesh.core.adoption.SavedNode;
 import io.epmesh.core.adoption.Takeover;
@@ -125,7 +125,7 @@ public final class EpmdStarter {
         for (int i = 0;
                 i < MAX_COMPETING_EPMDS
                         && result instanceof StartResult.AddressInUse
-                        && (isReleasedByNode() || endCompetingEpmd(port));
+                        && (isReleasedByNode() || endCompetingEpmd());
                 i++) {
             result = listen(port, List.of());
         }
@@ -142,13 +142,11 @@ public final class EpmdStarter {
                         instanceof EpmdResult.Ignored;
     }
 
-    private boolean endCompetingEpmd(int port) throws InterruptedException {
+    private boolean endCompetingEpmd() throws InterruptedException {
         if (!configuration.takeover() && !savedPort.mayReclaim()) {
             return false;
         }
-        Takeover takeover =
-                new Takeover(
-                        port, ListeningSockets::read, handshake, configuration.epmd()::mayProbe);
+        Takeover takeover = Takeover.of(configuration.epmd(), handshake, Deadlines.ofThisProcess());
         return switch (takeover.inspect()) {
             case Takeover.Found.Nothing _ -> true;
             case Takeover.Found.Foreign _ -> false;
@@ -165,37 +163,53 @@ public final class EpmdStarter {
 
     private Optional<EpmdServer> takeOver() throws InterruptedException, IOException {
         boolean _ = isReleasedByNode();
-        return switch (TakeoverCheck.prepare(configuration, handshake)) {
-            case TakeoverCheck.Refused(String sentence) -> {
-                LOG.log(Level.ERROR, sentence);
+        Optional<String> obstacle = TakeoverCheck.obstacle(configuration);
+        if (obstacle.isPresent()) {
+            LOG.log(Level.ERROR, obstacle.get());
+            return Optional.empty();
+        }
+        Takeover takeover = Takeover.of(configuration.epmd(), handshake, Deadlines.ofThisProcess());
+        return switch (takeover.inspect()) {
+            case Takeover.Found.Nothing _ -> {
+                adopt(List.of());
+                savedPort.saveAddresses();
+                yield bind();
+            }
+            case Takeover.Found.Epmd(List<SavedNode> nodes) -> replaceEpmd(takeover, nodes);
+            case Takeover.Found.Foreign(String reason) -> {
+                logRefusal(reason);
                 yield Optional.empty();
             }
-            case TakeoverCheck.Ready ready -> replaceEpmd(ready);
         };
     }
 
-    private Optional<EpmdServer> replaceEpmd(TakeoverCheck.Ready ready)
+    private Optional<EpmdServer> replaceEpmd(Takeover takeover, List<SavedNode> imported)
             throws InterruptedException, IOException {
-        adopt(ready.imported());
-        if (ready.found() && !selfTest()) {
+        adopt(imported);
+        if (!selfTest()) {
             return Optional.empty();
         }
         int port = configuration.epmd().port();
         savedPort.saveAddresses();
-        List<Integer> sockets = ready.sockets(addresses());
+        // If the sockets cannot be shared, the epmd keeps running until it is ended below.
+        List<Integer> sockets = takeover.shareSockets(addresses());
         Optional<EpmdServer> onSharedSockets =
                 sockets.isEmpty() ? Optional.empty() : started(listen(port, sockets));
         if (!sockets.isEmpty() && onSharedSockets.isEmpty()) {
             return Optional.empty();
         }
-        Optional<String> refusal = ready.end();
+        Optional<String> refusal = takeover.end();
         if (refusal.isPresent()) {
-            LOG.log(Level.ERROR, refusal.get());
+            logRefusal(refusal.get());
             onSharedSockets.ifPresent(EpmdServer::close);
             return Optional.empty();
         }
-        hasEndedEpmd = ready.found();
+        hasEndedEpmd = true;
         return onSharedSockets.isPresent() ? onSharedSockets : bind();
+    }
+
+    private static void logRefusal(String reason) {
+        LOG.log(Level.ERROR, "takeover: cannot take over the epmd port: " + reason);
     }
 
     /// Briefly runs an EPMD server on a free port, and sends it a lookup. This reveals problems
