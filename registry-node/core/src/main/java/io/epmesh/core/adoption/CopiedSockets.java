@@ -17,7 +17,10 @@ import java.util.Set;
 ///
 /// The two processes must not accept at the same time. An epmd can exit when another process takes
 /// a connection that woke it, and its other clients are then cut off.
-final class CopiedSockets {
+///
+/// @param descriptors the copies, as descriptors of this process
+record CopiedSockets(
+        ForeignProcess process, Holder holder, List<Integer> descriptors, Deadlines deadlines) {
     /// A client that has been idle this long does not delay the takeover.
     private static final Duration CLIENT_IDLE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -32,19 +35,6 @@ final class CopiedSockets {
 
     private static final long PAUSE_MILLIS = 2;
     private static final int MAX_EXIT_POLLS = 1_000;
-
-    private final ForeignProcess process;
-    private final Holder holder;
-    private final List<Integer> descriptors;
-    private final Deadlines deadlines;
-
-    private CopiedSockets(
-            ForeignProcess process, Holder holder, List<Integer> descriptors, Deadlines deadlines) {
-        this.process = process;
-        this.holder = holder;
-        this.descriptors = descriptors;
-        this.deadlines = deadlines;
-    }
 
     /// Copies another process' sockets into this process; empty unless all of them can be copied.
     ///
@@ -70,11 +60,6 @@ final class CopiedSockets {
             return Optional.empty();
         }
         return Optional.of(sockets);
-    }
-
-    /// The copies, as descriptors of this process.
-    List<Integer> descriptors() {
-        return descriptors;
     }
 
     /// Closes the copies, and lets the other process resume.
