@@ -24,7 +24,6 @@ import io.epmesh.core.mesh.Replication;
 import io.epmesh.core.mesh.SetAsideData;
 import io.epmesh.core.session.MeshSessions;
 import io.epmesh.core.session.SessionAccess;
-import io.epmesh.core.session.SessionHooks;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.epmd.requests.Directory;
 import io.epmesh.gossip.discovery.JoinProblem;
@@ -39,7 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// The registry of one peer: its EPMD port, its sessions and its part in the mesh. It knows the
-/// add-ons only through [Hooks]. The thread that starts the peer also closes it.
+/// add-ons only through [Hooks] and [RelayHooks]. The thread that starts the peer also closes it.
 public final class Core implements ReplicatedMesh.ThisPeer {
     /// Time for a leaving peer's last messages to reach the others.
     private static final long LEAVE_GRACE_MILLIS = 300;
@@ -55,11 +54,6 @@ public final class Core implements ReplicatedMesh.ThisPeer {
 
     /// What the core asks of the add-ons.
     public interface Hooks {
-        SessionHooks sessions();
-
-        /// {@return what answers the EPMD port, given what the core would answer}
-        Directory directory(EpmdDirectory plain);
-
         /// Reports on the files that the add-ons write.
         ///
         /// @param host the host that a client waits for; empty: those of all peers
@@ -97,6 +91,7 @@ public final class Core implements ReplicatedMesh.ThisPeer {
             LookupParts lookups,
             Operator operator,
             Hooks hooks,
+            RelayHooks relay,
             Lifetime lifetime) {
         this.configuration = registry.configuration();
         this.operator = operator;
@@ -117,13 +112,13 @@ public final class Core implements ReplicatedMesh.ThisPeer {
         sessions =
                 new MeshSessions(
                         mesh,
-                        hooks.sessions(),
+                        relay.sessions(),
                         this::welcome,
                         this::settings,
                         new SessionAccess(
                                 Core::isLocal, lookups.access()::admitsMeshReader, operator));
         Directory directory =
-                hooks.directory(
+                relay.directory(
                         new EpmdDirectory(
                                 lookups.resolver(),
                                 mesh,

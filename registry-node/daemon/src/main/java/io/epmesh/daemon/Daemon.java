@@ -17,14 +17,11 @@ import io.epmesh.core.Lifetime;
 import io.epmesh.core.LookupParts;
 import io.epmesh.core.RegistryParts;
 import io.epmesh.core.RelayHooks;
-import io.epmesh.core.epmd.EpmdDirectory;
 import io.epmesh.core.mesh.DataDirectory;
 import io.epmesh.core.mesh.Replication;
 import io.epmesh.core.mesh.SetAsideData;
 import io.epmesh.core.network.PeerNetwork;
-import io.epmesh.core.session.SessionHooks;
 import io.epmesh.epmd.EpmdServer;
-import io.epmesh.epmd.requests.Directory;
 import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -104,7 +101,7 @@ public final class Daemon implements Core.Hooks {
         lookups.resolver().resolvedHosts().readFrom(dns::resolved, dns::resolveAgain);
         Operator operator =
                 checked.operator().orElseGet(() -> ownOperator(configuration.dataDir()));
-        core = new Core(registry, lookups, operator, this, lifetime);
+        core = new Core(registry, lookups, operator, this, relay, lifetime);
         AccessReview review = new AccessReview(lookups.peers(), core.sessions, relay);
         replication.onPublished((_, _) -> review.published(replication.table()));
     }
@@ -169,16 +166,6 @@ public final class Daemon implements Core.Hooks {
                 ports.http().map(Addresses::text).orElse("off"),
                 relay.address().map(Addresses::text).orElse("off"),
                 core.registry.replication().identity().peer());
-    }
-
-    @Override
-    public SessionHooks sessions() {
-        return relay.sessions();
-    }
-
-    @Override
-    public Directory directory(EpmdDirectory plain) {
-        return relay.directory(plain);
     }
 
     @Override
