@@ -18,6 +18,7 @@ import io.epmesh.names.table.NameTable;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,18 +105,12 @@ public final class OrphanVerification {
             return;
         }
         long now = nanoTime.getAsLong();
-        probedAt.keySet().retainAll(snapshot.owners().keySet()); // forgets dropped owners
-        noisyNodes.keySet().retainAll(snapshot.owners().keySet());
-        checkResults.keySet().retainAll(snapshot.owners().keySet());
-        boolean allHealthy = true;
-        for (OwnerView owner : snapshot.owners().values()) {
-            if (owner.phase() != Phase.ORPHANED) {
-                probedAt.remove(owner.id());
-                noisyNodes.remove(owner.id());
-                checkResults.remove(owner.id());
-                continue;
-            }
-            allHealthy = false;
+        Map<PeerId, OwnerView> orphans = new LinkedHashMap<>(snapshot.owners());
+        orphans.values().removeIf(owner -> owner.phase() != Phase.ORPHANED);
+        probedAt.keySet().retainAll(orphans.keySet());
+        noisyNodes.keySet().retainAll(orphans.keySet());
+        checkResults.keySet().retainAll(orphans.keySet());
+        for (OwnerView owner : orphans.values()) {
             Long last = probedAt.get(owner.id());
             boolean due = last == null || now - last >= PROBE_INTERVAL_NANOS;
             if (due && !inProgress.contains(owner.id())) {
@@ -125,7 +120,7 @@ public final class OrphanVerification {
                         now);
             }
         }
-        healthy = allHealthy ? snapshot.owners() : Map.of();
+        healthy = orphans.isEmpty() ? snapshot.owners() : Map.of();
     }
 
     /// @param rank 0 if this peer is the verifier, higher for a witness, negative for neither
