@@ -74,25 +74,29 @@ record EntryDecoder(
     /// Decodes a registration. Unlike [#registered(RankedEntry.Ref)], this also returns `localhost`
     /// names of other hosts.
     Optional<NodeEntry> registration(PeerId peer, Key key) {
+        OwnerView owner = snapshot.owners().get(peer);
+        PeerDescription description = descriptions.get(peer);
+        if (owner == null
+                || description == null
+                || owner.checkResults().get(key) == EntryCheckResult.GONE) {
+            return Optional.empty();
+        }
+        State state = owner.phase() == Phase.LIVING ? State.UP : State.ORPHANED;
+        return published(peer, key).flatMap(node -> node.entry(peer, state, description));
+    }
+
+    /// Decodes what a peer has published under a key, even if the node was found to be gone.
+    Optional<PublishedNode> published(PeerId peer, Key key) {
         return Optional.ofNullable(snapshot.owners().get(peer))
-                .filter(owner -> owner.checkResults().get(key) != EntryCheckResult.GONE)
-                .flatMap(owner ->
-                        Optional.ofNullable(owner.entries().get(key))
-                                .flatMap(value -> PublishedNode.decode(key, value))
-                                .flatMap(node -> registered(node, owner)));
+                .map(owner -> owner.entries().get(key))
+                .flatMap(value -> PublishedNode.decode(key, value));
     }
 
     /// The address that a registration's peer has recorded for the node, ignoring any address in
     /// the node's name.
-    Optional<String> registeredAddress(RankedEntry.Ref ref) {
-        return ref.owner()
-                .map(snapshot.owners()::get)
-                .flatMap(owner ->
-                        Optional.ofNullable(owner.entries().get(ref.key()))
-                                .flatMap(value -> PublishedNode.decode(ref.key(), value))
-                                .flatMap(node ->
-                                        Optional.ofNullable(descriptions.get(owner.id()))
-                                                .map(node::registeredAddress)));
+    Optional<String> registeredAddress(PeerId peer, Key key) {
+        return Optional.ofNullable(descriptions.get(peer))
+                .flatMap(owner -> published(peer, key).map(node -> node.registeredAddress(owner)));
     }
 
     /// Whether an address literal belongs to a peer's host.
@@ -116,15 +120,6 @@ record EntryDecoder(
         return Optional.ofNullable(descriptions.get(self))
                 .map(PeerDescription::hosts)
                 .orElse(List.of());
-    }
-
-    private Optional<NodeEntry> registered(PublishedNode node, OwnerView owner) {
-        PeerDescription description = descriptions.get(owner.id());
-        if (description == null) {
-            return Optional.empty();
-        }
-        return node.entry(
-                owner.id(), owner.phase() == Phase.LIVING ? State.UP : State.ORPHANED, description);
     }
 
     /// The entries of the mappings of one name, except those for another host's `localhost`.

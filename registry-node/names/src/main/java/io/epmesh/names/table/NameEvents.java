@@ -134,23 +134,18 @@ public final class NameEvents {
     private void mapping(Key key) {
         Mapping was = before.snapshot().mappings().get(key);
         Mapping is = after.snapshot().mappings().get(key);
+        Optional<NodeMapping> old =
+                Optional.ofNullable(was)
+                        .flatMap(it -> NodeMapping.decode(key, it.winner().value()));
         if (is == null) {
-            Optional.ofNullable(was)
-                    .flatMap(it -> NodeMapping.decode(key, it.winner().value()))
-                    .ifPresent(
-                            node -> drafts.add(Draft.of(Kind.UNMAPPED).with("node", node.node())));
+            old.ifPresent(it -> drafts.add(Draft.of(Kind.UNMAPPED).with("node", it.node())));
             return;
         }
         Optional<NodeMapping> put = NodeMapping.decode(key, is.winner().value());
         if (put.isEmpty()) {
             return; // written by a later version
         }
-        boolean isRepeated =
-                Optional.ofNullable(was)
-                        .flatMap(it -> NodeMapping.decode(key, it.winner().value()))
-                        .filter(it -> put.get().repeats(it, after.peerHosts()))
-                        .isPresent();
-        if (!isRepeated) {
+        if (old.isEmpty() || !put.get().repeats(old.get(), after.peerHosts())) {
             drafts.add(
                     Draft.of(Kind.MAPPED)
                             .with("node", put.get().node())
@@ -256,14 +251,10 @@ public final class NameEvents {
     private Map<RegistrationId, NodeEntry> registrations(NameTable table, Changes changes) {
         Map<RegistrationId, NodeEntry> byId = new LinkedHashMap<>();
         for (FullName name : after.touched()) {
-            table.registrations(name)
-                    .forEach(entry ->
-                            entry.peer()
-                                    .ifPresent(peer ->
-                                            byId.put(
-                                                    new RegistrationId(
-                                                            peer, key(table, peer, name)),
-                                                    entry)));
+            for (NodeEntry entry : table.registrations(name)) {
+                String peer = entry.peer().orElseThrow();
+                byId.put(new RegistrationId(peer, key(table, peer, name)), entry);
+            }
         }
         Set<PeerId> owners = new TreeSet<>(changes.owners());
         owners.addAll(changes.entries().keySet());

@@ -28,7 +28,8 @@ record NameOwnership(List<RankedEntry> held, EntryDecoder view) {
             return false;
         }
         // A node may register with the peer of another host, as with several peers in EPMESH_PEER.
-        String origin = view.registeredAddress(one.ref()).orElse(one.entry().address());
+        String origin =
+                view.registeredAddress(owner, one.ref().key()).orElse(one.entry().address());
         if (hasAddressAsName(one.entry(), origin)
                 || named.stream().anyMatch(host -> host.has(origin))) {
             return false;

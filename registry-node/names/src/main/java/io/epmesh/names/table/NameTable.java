@@ -155,25 +155,24 @@ public final class NameTable {
     /// @param node full name; `localhost` and 127.x mean this host
     public Optional<NodeEntry> lookup(FullName node) {
         Optional<NodeEntry> winner = winner(node);
-        if (winner.isPresent()) {
-            return winner;
-        }
-        Key key = PublishedNode.key(node.name());
-        return entries.descriptions().entrySet().stream()
-                .filter(peer -> isHostOf(node.host(), peer))
-                .flatMap(peer -> entryAt(Ref.of(peer.getKey(), key)).stream())
-                .filter(one -> one.entry().hostIs() == HostIs.ASSUMED)
-                .min(RankedEntry.WINNER_FIRST)
-                .map(RankedEntry::entry);
+        return winner.isPresent()
+                ? winner
+                : lookupAssumed(node.name(), peer -> isHostOf(node.host(), peer));
     }
 
     /// The registration of a short name on any host, if its host part is only assumed.
     ///
     /// @return the winner if there are several
     public Optional<NodeEntry> lookupAssumed(String name) {
+        return lookupAssumed(name, _ -> true);
+    }
+
+    private Optional<NodeEntry> lookupAssumed(
+            String name, Predicate<Map.Entry<PeerId, PeerDescription>> wanted) {
         Key key = PublishedNode.key(name);
-        return entries.descriptions().keySet().stream()
-                .flatMap(peer -> entryAt(Ref.of(peer, key)).stream())
+        return entries.descriptions().entrySet().stream()
+                .filter(wanted)
+                .flatMap(peer -> entryAt(Ref.of(peer.getKey(), key)).stream())
                 .filter(one -> one.entry().hostIs() == HostIs.ASSUMED)
                 .min(RankedEntry.WINNER_FIRST)
                 .map(RankedEntry::entry);
@@ -182,11 +181,8 @@ public final class NameTable {
     /// Finds a registration at a live peer whose host part is still assumed, provided that the peer
     /// can still probe the node for its full name.
     public Optional<PublishedNode> awaitingProbe(PeerId peer, String name) {
-        Key key = PublishedNode.key(name);
-        return Optional.ofNullable(snapshot().owners().get(peer))
-                .filter(owner -> owner.phase() == Phase.LIVING)
-                .map(owner -> owner.entries().get(key))
-                .flatMap(value -> PublishedNode.decode(key, value))
+        return registration(peer, name)
+                .filter(_ -> isLiving(peer))
                 .filter(node ->
                         node.isHostAssumed() && !node.has(Flag.DECLINED) && node.port() != 0)
                 .filter(node -> description(peer).filter(node::mayProbe).isPresent());
@@ -202,10 +198,7 @@ public final class NameTable {
     }
 
     private Optional<PublishedNode> registration(PeerId peer, String name) {
-        Key key = PublishedNode.key(name);
-        return Optional.ofNullable(snapshot().owners().get(peer))
-                .map(owner -> owner.entries().get(key))
-                .flatMap(value -> PublishedNode.decode(key, value));
+        return entries.published(peer, PublishedNode.key(name));
     }
 
     /// {@return the node that is registered under a short name at a peer}
