@@ -147,6 +147,14 @@ public final class PeerHosts {
         return next;
     }
 
+    /// {@return the old and new names of those of `peers` whose host differs in `newer`}
+    public Stream<String> changedNames(PeerHosts newer, Set<PeerId> peers) {
+        return peers.stream()
+                .filter(id -> !ofPeer(id).equals(newer.ofPeer(id)))
+                .flatMap(id -> Stream.concat(ofPeer(id).stream(), newer.ofPeer(id).stream()))
+                .flatMap(host -> host.names().stream());
+    }
+
     /// Whether the nodes of `owner` may use a host name. They may not if the name belongs only to
     /// other peers, or belongs to no peer and is mapped. Any user can start a node with any host
     /// part, so this rule applies both to the names of nodes and to the names of hosts.

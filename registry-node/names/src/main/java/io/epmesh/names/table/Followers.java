@@ -7,7 +7,6 @@ import io.epmesh.names.PeerHosts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,16 +52,10 @@ record Followers(PMap<FollowedHost, TreePSet<Key>> byHost) {
     /// The keys of the mappings whose address may be different now that `peers` have changed.
     @SuppressWarnings("ReferenceEquality") // PeerHosts is reused if no host has changed
     Stream<Key> of(Set<PeerId> peers, PeerHosts before, PeerHosts after) {
-        Set<String> names =
-                peers.stream()
-                        .filter(id -> !before.ofPeer(id).equals(after.ofPeer(id)))
-                        .flatMap(id -> Stream.of(before.ofPeer(id), after.ofPeer(id)))
-                        .flatMap(Optional::stream)
-                        .flatMap(host -> host.names().stream())
-                        .collect(Collectors.toSet());
         if (before == after) {
             return Stream.empty();
         }
+        Set<String> names = before.changedNames(after, peers).collect(Collectors.toSet());
         return byHost.entrySet().stream()
                 .filter(it ->
                         names.contains(it.getKey().name())

@@ -190,20 +190,13 @@ final class TableUpdate {
 
     /// The host names that may now belong to other peers than before.
     private List<String> namesOfChangedHosts() {
-        PeerHosts hostsBefore = before.peerHosts();
-        Stream<PeerHosts.Host> changed =
-                reloaded.stream()
-                        .filter(id -> !hostsBefore.ofPeer(id).equals(now.hosts().ofPeer(id)))
-                        .flatMap(id -> Stream.of(hostsBefore.ofPeer(id), now.hosts().ofPeer(id)))
-                        .flatMap(Optional::stream);
+        Stream<String> changed = before.peerHosts().changedNames(now.hosts(), reloaded);
         Set<PeerHosts.Host> wasAbsent = before.decoder().absent();
-        Stream<PeerHosts.Host> absenceChanged =
+        Stream<String> absenceChanged =
                 Stream.concat(wasAbsent.stream(), now.absent().stream())
-                        .filter(it -> wasAbsent.contains(it) != now.absent().contains(it));
-        return Stream.concat(changed, absenceChanged)
-                .flatMap(host -> host.names().stream())
-                .distinct()
-                .toList();
+                        .filter(it -> wasAbsent.contains(it) != now.absent().contains(it))
+                        .flatMap(host -> host.names().stream());
+        return Stream.concat(changed, absenceChanged).distinct().toList();
     }
 
     private TreePSet<PeerSortKey> sortedPeers() {
