@@ -4,9 +4,9 @@ import io.epmesh.names.PeerHosts.Host;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Decides where a new mapping leads. The first four arms of [#decide] are the rules under "The
-/// address of a mapping" in `docs/mappings.md`. The others are for requests that an import has
-/// resolved already.
+/// Decides where a new mapping leads. A request with a target or an address comes from an import,
+/// which has resolved it already. For all others, [#decide] applies the rules under "The address of
+/// a mapping" in `docs/mappings.md`.
 ///
 /// See [MappingTarget#of] for the components.
 record TargetRules(
@@ -15,56 +15,26 @@ record TargetRules(
         Function<String, Optional<String>> resolver,
         Function<String, Optional<String>> quickResolver) {
 
-    /// How a request names its destination.
-    private sealed interface Given {}
-
-    private record PeerName(Host host) implements Given {}
-
-    private record OtherName() implements Given {}
-
-    private record Address() implements Given {}
-
-    /// The host part of a node such as `x@localhost`, without another host.
-    private record OwnLocalhost() implements Given {}
-
-    private record PeerNameAndAddress(Host host, String address) implements Given {}
-
-    private record OtherHostAndAddress(String address) implements Given {}
-
-    private record Stored(MappingTarget target) implements Given {}
-
     /// {@return the target; empty if the host is not known}
     Optional<MappingTarget> decide() {
-        return switch (classify()) {
-            case PeerName(Host host) -> Optional.of(ofPeerName(host));
-            case OtherName() -> resolve(resolver).map(this::ofNameResolvedHere);
-            case Address() -> resolve(resolver).map(this::ofAddress);
-            case OwnLocalhost() -> Optional.of(fixed(ownLoopback()));
-            case PeerNameAndAddress(Host host, String address) ->
-                    Optional.of(ofPeerName(host, address));
-            case OtherHostAndAddress(String address) -> Optional.of(ofName(address));
-            case Stored(MappingTarget target) -> Optional.of(target);
-        };
-    }
-
-    private Given classify() {
         if (request.target().isPresent()) {
-            return new Stored(request.target().get());
+            return request.target();
         }
         Optional<Host> host = namesOneHost() ? hosts.named(name()) : Optional.empty();
-        Optional<String> address = request.address();
-        if (address.isPresent()) {
-            return host.isPresent()
-                    ? new PeerNameAndAddress(host.get(), address.get())
-                    : new OtherHostAndAddress(address.get());
+        if (request.address().isPresent()) {
+            String given = request.address().get();
+            return Optional.of(host.isPresent() ? ofPeerName(host.get(), given) : ofName(given));
         }
         if (host.isPresent()) {
-            return new PeerName(host.get());
+            return Optional.of(ofPeerName(host.get()));
         }
+        // The host part of a node such as x@localhost, without another host.
         if (request.host().isEmpty() && Hosts.isLocalhost(name())) {
-            return new OwnLocalhost();
+            return Optional.of(fixed(ownLoopback()));
         }
-        return Hosts.isLiteral(name()) ? new Address() : new OtherName();
+        return Hosts.isLiteral(name())
+                ? resolve(resolver).map(this::ofAddress)
+                : resolve(resolver).map(this::ofNameResolvedHere);
     }
 
     /// The name of a peer's host means that host, at its advertised address or at another of its
