@@ -1,9 +1,9 @@
 package io.epmesh.api.config;
 
 import io.epmesh.base.network.Addresses;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /// A range of addresses in CIDR notation, such as `10.0.0.0/8`, or a single address.
@@ -11,7 +11,8 @@ import java.util.Optional;
 /// @param base the lowest address: no bit is set after the prefix
 /// @param prefix the prefix length in bits, 0..32, or 0..128 for IPv6
 public record Subnet(InetAddress base, int prefix) {
-    private static final int MAPPED_PREFIX_BYTES = 12;
+    /// The first bytes of an IPv4-mapped IPv6 address.
+    private static final byte[] MAPPED = HexFormat.of().parseHex("00000000000000000000ffff");
 
     public Subnet {
         byte[] bytes = base.getAddress();
@@ -71,15 +72,8 @@ public record Subnet(InetAddress base, int prefix) {
 
     private static byte[] unmapped(InetAddress address) {
         byte[] bytes = address.getAddress();
-        if (!(address instanceof Inet6Address)) {
-            return bytes;
-        }
-        for (int i = 0; i < MAPPED_PREFIX_BYTES; i++) {
-            if (bytes[i] != (i < MAPPED_PREFIX_BYTES - 2 ? 0 : (byte) 0xff)) {
-                return bytes;
-            }
-        }
-        return Arrays.copyOfRange(bytes, MAPPED_PREFIX_BYTES, bytes.length);
+        boolean isMapped = Arrays.mismatch(bytes, MAPPED) == MAPPED.length;
+        return isMapped ? Arrays.copyOfRange(bytes, MAPPED.length, bytes.length) : bytes;
     }
 
     @Override
