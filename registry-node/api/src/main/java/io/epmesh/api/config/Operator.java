@@ -14,7 +14,6 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -119,9 +118,10 @@ public final class Operator {
         return new IOException("operator-file: %s: %s".formatted(file, why));
     }
 
-    /// Whether a text is the token. All wrong tokens take the same time to reject.
+    /// Whether a text is the token. All wrong tokens of one length take the same time to reject.
     public boolean admits(String presented) {
-        return MessageDigest.isEqual(digest(token), digest(presented));
+        // The time depends only on the first argument's length, so it does not reveal the token's.
+        return MessageDigest.isEqual(presented.getBytes(UTF_8), token.getBytes(UTF_8));
     }
 
     /// {@return the answer to a session without the token} The Erlang client knows its first words.
@@ -147,14 +147,5 @@ public final class Operator {
 
     public String token() {
         return token;
-    }
-
-    /// Tokens are compared by their digests, so that timing does not reveal their length.
-    private static byte[] digest(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java platform has SHA-256", e);
-        }
     }
 }
