@@ -92,7 +92,7 @@ handle_info(Message, #state{clients = Clients} = State) ->
 
 must_release({tcp, _Socket, ?RELEASE_REQUEST}) ->
     case epmesh_shared_state:name_status() of
-        {_, member} -> false;
+        {_, holder} -> false;
         {_, {published, _}} -> false;
         _ -> not epmesh_shared_state:may_register()
     end;

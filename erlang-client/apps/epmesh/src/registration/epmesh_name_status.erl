@@ -14,7 +14,7 @@
 
 -import(epmesh_times, [ms/1, now_ms/0]).
 
-%% - member: this node holds its name.
+%% - holder: this node holds its name.
 %% - taken: another node holds the name at this node's peer.
 %% - lost: another host, or a node there, holds the name, as last seen at that monotonic time.
 %% - doubtful: this node held the name, but since that time has had to regain it.
@@ -22,7 +22,7 @@
 %% - mapped: lookups return this node's mapping, which leads elsewhere, as checked at that time.
 -type status() ::
     unknown
-    | member
+    | holder
     | taken
     | {doubtful | lost, integer()}
     | {refused, term(), binary()}
@@ -135,7 +135,7 @@ check_conflict(_Registration, _Status) ->
     ok.
 
 holds_name({published, _}) -> true;
-holds_name(Status) -> Status =:= member.
+holds_name(Status) -> Status =:= holder.
 
 -spec next_status(term(), map(), binary(), status()) -> status().
 next_status(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
@@ -151,7 +151,7 @@ next_status(mesh, #{peer := Peer}, Node, Before) ->
         {error, not_found} -> without_winner(Node, Before);
         Found -> by_winner(Found, Peer, Before)
     end;
-next_status(epmd, _, _, _) -> member;
+next_status(epmd, _, _, _) -> holder;
 next_status(_, #{outage := {not_allowed, Text}}, _, _) -> {refused, not_allowed, Text};
 next_status({no, duplicate_name}, _, _, Before) -> taken(Before, now_ms());
 next_status({no, {not_allowed, Text}}, #{link := up}, Node, Before) ->
@@ -186,7 +186,7 @@ by_mapping({ok, #{source := mapping, address := Address, port := Port}}, _Refusa
     is_tuple(Address)
 ->
     case {epmesh_this_host:is_own_address(Address), epmesh_self:listener()} of
-        {true, #{port := Port}} -> member;
+        {true, #{port := Port}} -> holder;
         _ -> by_peers_check({Address, Port}, Before)
     end;
 by_mapping({error, Reason}, _Refusal, Before) when Reason =/= not_found ->
@@ -220,11 +220,11 @@ request_if(false, _Request, _Timeout) -> not_asked.
 
 %% While the peer is down, a node that depends on its relay is unreachable, so another node may take
 %% over the name.
-without_peer(_IsRelayed = true, member) -> {doubtful, now_ms()};
+without_peer(_IsRelayed = true, holder) -> {doubtful, now_ms()};
 without_peer(_IsRelayed = true, {doubtful, _}) -> {doubtful, now_ms()};
 without_peer(_IsRelayed, Before) -> Before.
 
-taken(member, Now) ->
+taken(holder, Now) ->
     {doubtful, Now};
 taken({doubtful, Since} = Before, Now) ->
     case Now - Since < ms(doubt) of
@@ -237,7 +237,7 @@ taken(_Before, _Now) ->
 by_winner({ok, #{peer := Peer, conflicting := true}}, Peer, {lost, At} = Before) ->
     case now_ms() - At < ms(name_conflict) of
         true -> Before;
-        false -> member
+        false -> holder
     end;
 by_winner({ok, #{source := mapping, conflicting := true} = Entry}, _Peer, Before) ->
     #{address := Address, port := Port} = Entry,
@@ -251,7 +251,7 @@ by_winner({ok, #{peer := Other, state := State, source := Source} = Entry}, Peer
     Creation = erlang:system_info(creation),
     case {Entry, epmesh_self:listener()} of
         %% This node has just moved from that peer, which the others still believe to be up.
-        {#{creation := Creation, port := Port}, #{port := Port}} -> member;
+        {#{creation := Creation, port := Port}, #{port := Port}} -> holder;
         {#{conflicting := true}, _} -> {lost, now_ms()};
         %% No conflict is listed, so the cache does not have this node's registration yet.
         _ -> Before
@@ -261,26 +261,26 @@ by_winner({error, _}, _Peer, Before) ->
 by_winner(_, _Peer, {lost, _} = Before) ->
     %% A restarted peer does not know of a duplicate name on another host until it has joined.
     case epmesh_session:has_joined() of
-        true -> member;
+        true -> holder;
         false -> Before
     end;
 by_winner(_, _Peer, _Before) ->
-    member.
+    holder.
 
 report(Before, {published, _}, Node) ->
-    report(Before, member, Node);
-report({published, _}, member, _Node) ->
+    report(Before, holder, Node);
+report({published, _}, holder, _Node) ->
     ok;
-report(member, member, _Node) ->
+report(holder, holder, _Node) ->
     ok;
-report(unknown, member, Node) ->
+report(unknown, holder, Node) ->
     ok = report_family(epmesh_self:listener(), epmesh_directory:lookup_at_peer(Node)),
     report_unreachable(Node);
-report({doubtful, _}, member, _Node) ->
+report({doubtful, _}, holder, _Node) ->
     ok;
 report(_, {doubtful, _}, _Node) ->
     ok;
-report(_, member, Node) ->
+report(_, holder, Node) ->
     logger:notice("epmesh: ~ts has joined the mesh.", [Node]);
 report({lost, _}, {lost, _}, _Node) ->
     ok;
