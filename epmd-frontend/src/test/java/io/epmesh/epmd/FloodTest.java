@@ -3,7 +3,6 @@ package io.epmesh.epmd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.epmesh.epmd.admission.Access;
 import io.epmesh.epmd.admission.Admission;
 import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.admission.PendingConnections;
@@ -58,7 +57,8 @@ class FloodTest {
         Registry registry =
                 new Registry(listener.eventLoop(), EpmdLimits.DEFAULTS, 0, NodeHost.PLAIN);
         Admission admission =
-                new Admission(new Locality(System::nanoTime), List.of(), Access.AS_EPMD, counters);
+                new Admission(
+                        new Locality(System::nanoTime), List.of(), Settings.AS_EPMD, counters);
         RequestHandler requests =
                 new RequestHandler(registry, directory, admission, counters, Map.of(), false);
         listener.pipeline().addLast(new FastLookupHandler(admission, pending, requests, counters));

@@ -8,16 +8,23 @@ import java.util.List;
 
 /// Builds the settings of a test's server.
 public record Settings(EpmdSettings value) {
+    /// The policy of OTP's epmd: any host may look up names, and only this host may register.
+    public static final Access AS_EPMD =
+            new Access() {
+                @Override
+                public boolean allows(Access.AccessOperation operation, InetAddress remote) {
+                    return operation == Access.AccessOperation.ASK;
+                }
+
+                @Override
+                public void refused(Access.AccessOperation operation, InetAddress remote) {}
+            };
+
     /// Port 4369 on all addresses, with the access rules of epmd and the default limits.
     public static final Settings DEFAULTS =
             new Settings(
                     new EpmdSettings(
-                            4369,
-                            List.of(),
-                            false,
-                            Access.AS_EPMD,
-                            Duration.ZERO,
-                            EpmdLimits.DEFAULTS));
+                            4369, List.of(), false, AS_EPMD, Duration.ZERO, EpmdLimits.DEFAULTS));
 
     public Settings withPort(int port) {
         return new Settings(

@@ -3,6 +3,7 @@ package io.epmesh.base.files;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -21,6 +22,11 @@ public final class FileErrors {
                     default -> cause.getMessage();
                 };
         return Objects.requireNonNullElse(text, cause.toString());
+    }
+
+    /// Whether there may be a file that this user cannot read.
+    public static boolean isUnreadable(Path file) {
+        return !Files.isReadable(file) && !Files.notExists(file);
     }
 
     /// Whether the permissions of a parent directory keep this user from seeing the file. In that

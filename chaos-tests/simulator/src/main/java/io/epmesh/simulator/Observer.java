@@ -113,7 +113,7 @@ final class Observer {
         }
         touched.addAll(changes.mappings());
         rules.update(shown, changes.mappings(), clock.get());
-        table = table.next(shown, changes);
+        table = table.next(shown, changes, Set.of());
         if (++published % TABLE_EVERY == 0) {
             checkTable();
         }
@@ -133,7 +133,7 @@ final class Observer {
 
     void checkTable() {
         Changes all = new Changes(Map.of(), shown.owners().keySet(), shown.mappings().keySet());
-        NameTable rebuilt = NameTable.empty(shown.self()).next(shown, all);
+        NameTable rebuilt = NameTable.empty(shown.self()).next(shown, all, Set.of());
         if (!rebuilt.entries().equals(table.entries())
                 || !rebuilt.entriesHere().equals(table.entriesHere())) {
             throw new Violation(

@@ -75,6 +75,7 @@ final class Users {
                                 new MappingValue(
                                         Optional.of("x".repeat(padding)).filter(x -> !x.isEmpty()),
                                         operation.port(),
+                                        false,
                                         false),
                                 "10.1.0." + operation.index() % 250,
                                 "h" + peer.number,

@@ -127,7 +127,7 @@ final class BarrierTest {
         NodeMapping mapping =
                 new NodeMapping(
                         FullName.parse("db@x"),
-                        new MappingValue(Optional.empty(), 1, false),
+                        new MappingValue(Optional.empty(), 1, false, false),
                         "10.0.0.9",
                         "h" + peer.number,
                         Optional.empty());

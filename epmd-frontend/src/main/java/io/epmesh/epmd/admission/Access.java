@@ -14,18 +14,6 @@ public interface Access {
         REGISTER
     }
 
-    /// The policy of OTP's epmd: any host may look up names, and only this host may register.
-    Access AS_EPMD =
-            new Access() {
-                @Override
-                public boolean allows(AccessOperation operation, InetAddress remote) {
-                    return operation == AccessOperation.ASK;
-                }
-
-                @Override
-                public void refused(AccessOperation operation, InetAddress remote) {}
-            };
-
     /// Whether a client on another host may perform an operation.
     ///
     /// @param operation the requested operation

@@ -162,7 +162,7 @@ class AccessTest {
         Namespace.run(
                 FAR,
                 () -> {
-                    try (EpmdServer server = start(Access.AS_EPMD, Transport.best());
+                    try (EpmdServer server = start(Settings.AS_EPMD, Transport.best());
                             Wire node = from(HERE, server)) {
                         assertThat(ask(REMOTE_CLIENT, server, LOOKUP_X)).isEqualTo("7701");
                         assertThat(ask(REMOTE_CLIENT, server, ALIVE_X)).isEmpty();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.RecordingDirectory;
 import io.epmesh.epmd.Settings;
-import io.epmesh.epmd.admission.Access;
 import io.epmesh.epmd.admission.Admission;
 import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.admission.PendingConnectionHandler;
@@ -82,7 +81,7 @@ public final class EmbeddedFrontend implements AutoCloseable {
                         new Admission(
                                 new Locality(System::nanoTime),
                                 List.of(),
-                                Access.AS_EPMD,
+                                Settings.AS_EPMD,
                                 counters),
                         counters,
                         Map.of(),

@@ -3,7 +3,7 @@ package io.epmesh.epmd.sockets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.RecordingDirectory;
-import io.epmesh.epmd.admission.Access;
+import io.epmesh.epmd.Settings;
 import io.epmesh.epmd.admission.Admission;
 import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.admission.RequestCounters;
@@ -48,7 +48,7 @@ class LocalityTest {
     private final RequestCounters counters = new RequestCounters();
     private final Locality locality = new Locality(() -> 0);
     private final Admission admission =
-            new Admission(locality, List.of(), Access.AS_EPMD, counters);
+            new Admission(locality, List.of(), Settings.AS_EPMD, counters);
 
     /// A connection that reports a given remote address.
     private static final class FarChannel extends EmbeddedChannel {

@@ -17,6 +17,7 @@ import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.events.Event;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,6 +27,18 @@ import java.util.OptionalLong;
 
 /// Values for tests, in which each field differs from the others.
 public final class Samples {
+    /// The policy of OTP's epmd: any host may look up names, and only this host may register.
+    private static final Access AS_EPMD =
+            new Access() {
+                @Override
+                public boolean allows(Access.AccessOperation operation, InetAddress remote) {
+                    return operation == Access.AccessOperation.ASK;
+                }
+
+                @Override
+                public void refused(Access.AccessOperation operation, InetAddress remote) {}
+            };
+
     /// Id of the peer that answers.
     public static final String ID_1 = "00112233445566778899aabbccddeeff";
 
@@ -279,7 +292,7 @@ public final class Samples {
     /// Settings for all addresses, with the access rules of epmd and the default limits.
     public static EpmdSettings epmdSettings(int port) {
         return new EpmdSettings(
-                port, List.of(), false, Access.AS_EPMD, Duration.ZERO, EpmdLimits.DEFAULTS);
+                port, List.of(), false, AS_EPMD, Duration.ZERO, EpmdLimits.DEFAULTS);
     }
 
     /// {@return [#SELF], and the orphaned hosts dead1, dead2... last heard 1, 2... minutes ago}

@@ -159,7 +159,7 @@ class ListOrderTest {
     private static MappingEntry mapping(String host) {
         return new MappingEntry(
                 new FullName("a", host),
-                new MappingValue(Optional.empty(), 8002, false),
+                new MappingValue(Optional.empty(), 8002, false, false),
                 "10.0.0.2",
                 Optional.empty(),
                 Samples.AT,

@@ -1,6 +1,7 @@
 package io.epmesh.daemon;
 
 import static io.epmesh.base.Polling.await;
+import static io.epmesh.daemon.SessionWrites.addMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.session.MappingBatch;
@@ -100,11 +101,11 @@ class ChangeLogTest {
     @Test
     void import_logsOnlyRealChanges_andItsRemovalsFirst() throws Exception {
         try (MeshClient client = peer.session()) {
-            client.addMapping("same@here", Optional.of("192.0.2.1"), 1);
-            client.addMapping("moved@here", Optional.of("192.0.2.1"), 1);
-            client.addMapping("old@here", Optional.of("192.0.2.1"), 1);
+            addMapping(client, "same@here", Optional.of("192.0.2.1"), 1);
+            addMapping(client, "moved@here", Optional.of("192.0.2.1"), 1);
+            addMapping(client, "old@here", Optional.of("192.0.2.1"), 1);
             lines.clear();
-            client.addMapping("same@here", Optional.of("192.0.2.1"), 1);
+            addMapping(client, "same@here", Optional.of("192.0.2.1"), 1);
             write(client, List.of(put("same@here", 1), put("moved@here", 2)));
             write(client, IntStream.range(0, 150).mapToObj(i -> put("n" + i + "@x", 1)).toList());
             write(client, List.of(removal("old@here"), removal("never@here")));
@@ -128,7 +129,7 @@ class ChangeLogTest {
         Optional<String> host = Optional.of("192.0.2.1");
         return MappingBatch.Change.of(
                 new MappingRequest(
-                        FullName.parse(node), new MappingValue(host, port, false), host));
+                        FullName.parse(node), new MappingValue(host, port, false, false), host));
     }
 
     private static MappingBatch.Change removal(String node) {

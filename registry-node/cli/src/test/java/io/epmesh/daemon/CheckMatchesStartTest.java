@@ -1,6 +1,7 @@
 package io.epmesh.daemon;
 
 import static io.epmesh.base.Waits.HANG;
+import static io.epmesh.daemon.SessionWrites.addMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.config.ConfigurationKey;
@@ -245,7 +246,7 @@ class CheckMatchesStartTest {
     private boolean writes(MeshClient peer, String node, Map<String, String> settings)
             throws Exception {
         return await(peer, settings, () -> peer.readiness(Optional.empty()).joined())
-                && peer.addMapping(node, Optional.empty(), samples.epmdPort)
+                && addMapping(peer, node, Optional.empty(), samples.epmdPort)
                         instanceof WriteOutcome.Done;
     }
 

@@ -61,7 +61,7 @@ class FullMeshImportTest {
                         MappingBatch.Change.of(
                                 new MappingRequest(
                                         node,
-                                        new MappingValue(Optional.of(host), 1, false),
+                                        new MappingValue(Optional.of(host), 1, false, false),
                                         Optional.of(ADDRESS))));
             }
             outcome = client.write(MappingCalls.BATCH, new MappingBatch(batch));

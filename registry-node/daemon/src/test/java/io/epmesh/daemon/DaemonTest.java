@@ -2,6 +2,7 @@ package io.epmesh.daemon;
 
 import static io.epmesh.base.Polling.await;
 import static io.epmesh.base.Waits.HANG;
+import static io.epmesh.daemon.SessionWrites.addMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.config.ConfigurationKey;
@@ -83,7 +84,7 @@ class DaemonTest {
             assertThat(lookup("a@here")).hasValue(9001);
             assertThat(namesHere(session)).extracting(NodeEntry::port).containsExactly(9001);
             session.authorize(Optional.empty());
-            assertThat(session.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001))
+            assertThat(addMapping(session, "d@elsewhere", Optional.of("10.0.0.9"), 8001))
                     .isEqualTo(new WriteOutcome.Done());
             assertThat(lookup("d@elsewhere")).hasValue(8001);
             assertThat(session.status().converged()).isTrue();
@@ -163,7 +164,7 @@ class DaemonTest {
         start(Map.of());
         try (MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, HANG)) {
             session.authorize(Optional.empty());
-            session.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001);
+            addMapping(session, "d@elsewhere", Optional.of("10.0.0.9"), 8001);
         }
         end();
 
@@ -253,10 +254,10 @@ class DaemonTest {
         try (MeshClient anybody = MeshClient.connect("127.0.0.1", epmdPort, HANG);
                 MeshClient operator = MeshClient.connect("127.0.0.1", epmdPort, HANG)) {
             operator.authorize(Optional.empty());
-            assertThat(anybody.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001))
+            assertThat(addMapping(anybody, "d@elsewhere", Optional.of("10.0.0.9"), 8001))
                     .isInstanceOf(WriteOutcome.Refused.class);
             assertThat(anybody.mappings()).isEmpty();
-            assertThat(operator.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001))
+            assertThat(addMapping(operator, "d@elsewhere", Optional.of("10.0.0.9"), 8001))
                     .isEqualTo(new WriteOutcome.Done());
             assertThat(anybody.mappings()).hasSize(1);
         }
@@ -271,7 +272,7 @@ class DaemonTest {
 
         assertThat(epmd().names()).isInstanceOf(EpmdResult.Listed.class);
         try (MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, HANG)) {
-            assertThat(session.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001))
+            assertThat(addMapping(session, "d@elsewhere", Optional.of("10.0.0.9"), 8001))
                     .isInstanceOf(WriteOutcome.Refused.class);
         }
     }

@@ -63,13 +63,13 @@ record HostFiles(Configuration configuration, Optional<String> running, CheckRes
             Optional<String> stored = Identity.storedPeer(directory).map(Object::toString);
             if (stored.filter(peer::equals).isPresent()) {
                 results.ok("data-dir", "the peer uses " + directory);
-            } else if (stored.isEmpty() && isUnreadable(directory)) {
+            } else if (stored.isEmpty() && FileErrors.isUnreadable(directory)) {
                 notChecked("data-dir", directory);
             } else {
                 results.wrong("data-dir", "the peer does not use " + directory, advice);
             }
         } catch (IOException unreadable) {
-            if (isUnreadable(directory.resolve("identity"))) {
+            if (FileErrors.isUnreadable(directory.resolve("identity"))) {
                 notChecked("data-dir", directory);
             } else {
                 results.wrong("data-dir", String.valueOf(unreadable.getMessage()), advice);
@@ -185,22 +185,17 @@ record HostFiles(Configuration configuration, Optional<String> running, CheckRes
     }
 
     private void reportReadFailure(String step, Path file, IOException reason, String advice) {
-        if (running.isPresent() && isUnreadable(file)) {
+        if (running.isPresent() && FileErrors.isUnreadable(file)) {
             notChecked(step, file);
         } else {
             String text = String.valueOf(reason.getMessage());
             results.wrong(
                     step,
                     text.startsWith(step + ": ") ? text.substring(step.length() + 2) : text,
-                    isUnreadable(file)
+                    FileErrors.isUnreadable(file)
                             ? "let the peer's user read it, and repeat this check with sudo"
                             : advice);
         }
-    }
-
-    /// Whether there may be a file that this user cannot read.
-    private static boolean isUnreadable(Path file) {
-        return !Files.isReadable(file) && !Files.notExists(file);
     }
 
     private void notChecked(String step, Path file) {

@@ -3,6 +3,7 @@ package io.epmesh.doctor;
 import io.epmesh.addon.relay.api.CableEntry;
 import io.epmesh.addon.relay.api.CableView;
 import io.epmesh.addon.relay.api.NotResumableReason;
+import io.epmesh.api.report.Words;
 import io.epmesh.doctor.report.CheckResults;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -15,7 +16,6 @@ import java.util.stream.Stream;
 
 /// Says which connections between nodes would survive a restart of the peers that carry them.
 record Restarts(List<CableEntry> cables, CheckResults results) {
-    private static final int MAX_NAMED = 5;
 
     /// Reports the connections that this host's peer carries. There can be some even with the relay
     /// off, because mapped hosts without an epmd are reached through the peer.
@@ -113,10 +113,6 @@ record Restarts(List<CableEntry> cables, CheckResults results) {
 
     private static Optional<String> listed(Stream<String> all) {
         List<String> names = all.distinct().sorted().toList();
-        int more = names.size() - MAX_NAMED;
-        return names.stream()
-                .limit(MAX_NAMED)
-                .reduce((text, name) -> text + ", " + name)
-                .map(text -> more > 0 ? "%s and %d more".formatted(text, more) : text);
+        return names.isEmpty() ? Optional.empty() : Optional.of(Words.first(names, ", "));
     }
 }

@@ -6,6 +6,8 @@ import io.epmesh.addon.tls.NodeCertificate;
 import io.epmesh.addon.tls.TlsFiles;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.RelayMode;
+import io.epmesh.api.report.Words;
+import io.epmesh.base.files.FileErrors;
 import io.epmesh.doctor.NodeTransports.Probed;
 import io.epmesh.doctor.inspection.Inspector;
 import io.epmesh.doctor.inspection.Inspector.Transport;
@@ -29,8 +31,6 @@ record TlsCheck(
         Configuration configuration, NodeOwners owners, Inspector inspector, CheckResults results) {
     /// The maximum number of nodes to probe. It applies separately to local and to remote nodes.
     private static final int MAX_NODES = 128;
-
-    private static final int MAX_LISTED = 5;
 
     void run() {
         List<NodeEntry> own = running(Scope.LOCAL);
@@ -160,7 +160,7 @@ record TlsCheck(
 
     private void certificate(List<NodeEntry> nodes) {
         TlsFiles files = new TlsFiles(configuration.dataDir());
-        if (!Files.isReadable(files.node()) && !Files.notExists(files.node())) {
+        if (FileErrors.isUnreadable(files.node())) {
             results.skipped(
                     "certificate", "not checked: this user cannot read " + files.node(), "");
             return;
@@ -208,13 +208,6 @@ record TlsCheck(
     }
 
     private static String list(List<NodeEntry> nodes) {
-        String first =
-                nodes.stream()
-                        .limit(MAX_LISTED)
-                        .map(it -> it.node().toString())
-                        .collect(Collectors.joining(", "));
-        return nodes.size() > MAX_LISTED
-                ? "%s and %d more".formatted(first, nodes.size() - MAX_LISTED)
-                : first;
+        return Words.first(nodes.stream().map(it -> it.node().toString()).toList(), ", ");
     }
 }

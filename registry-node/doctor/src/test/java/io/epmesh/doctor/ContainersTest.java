@@ -65,7 +65,7 @@ final class ContainersTest {
         inspector.mappings.add(
                 new MappingEntry(
                         winner.node(),
-                        new MappingValue(Optional.empty(), 9200, false),
+                        new MappingValue(Optional.empty(), 9200, false, false),
                         BRIDGED,
                         Optional.of("h2"),
                         Instant.EPOCH,

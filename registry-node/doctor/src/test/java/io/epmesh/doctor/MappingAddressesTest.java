@@ -158,7 +158,10 @@ final class MappingAddressesTest {
                 new MappingEntry(
                         FullName.parse(node),
                         new MappingValue(
-                                Optional.of(given).filter(it -> !it.isEmpty()), 9100, override),
+                                Optional.of(given).filter(it -> !it.isEmpty()),
+                                9100,
+                                override,
+                                false),
                         address,
                         Optional.of("h2"),
                         Instant.EPOCH,

@@ -52,7 +52,7 @@ class MappingPortsTest {
     private static MappingEntry mapping(int number) {
         return new MappingEntry(
                 FullName.parse("n" + number + "@far"),
-                new MappingValue(Optional.empty(), number, false),
+                new MappingValue(Optional.empty(), number, false, false),
                 "192.0.2.1",
                 Optional.empty(),
                 Instant.ofEpochSecond(number),

@@ -117,9 +117,4 @@ public record FullName(String name, String host) implements Comparable<FullName>
                 });
         return quoted.append(text.codePointCount(0, text.length()) > 80 ? "…'" : "'").toString();
     }
-
-    /// {@return whether a host part is a loopback name or address, such as `localhost`}
-    public static boolean isLoopback(String host) {
-        return Hosts.isLoopback(host);
-    }
 }

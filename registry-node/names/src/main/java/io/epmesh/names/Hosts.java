@@ -4,11 +4,11 @@ import io.epmesh.base.network.Addresses;
 import java.net.InetAddress;
 
 /// Classifies host strings as loopback, name or IP address, without DNS lookups.
-final class Hosts {
+public final class Hosts {
     private Hosts() {}
 
     /// Whether a host part is a loopback name or address, such as `localhost` or 127.0.0.1.
-    static boolean isLoopback(String host) {
+    public static boolean isLoopback(String host) {
         return isLocalhost(host)
                 || (host.startsWith("127.") && Addresses.parseLenient(host).isPresent())
                 || host.equals("::1");

@@ -10,11 +10,6 @@ import java.util.Optional;
 /// @param override whether other hosts prefer the mapping to the node's own registration
 /// @param member whether the node is a member without a peer, so that its address may read the mesh
 public record MappingValue(Optional<String> host, int port, boolean override, boolean member) {
-    /// Creates the value for a node that is no member.
-    public MappingValue(Optional<String> host, int port, boolean override) {
-        this(host, port, override, false);
-    }
-
     /// A type that holds a value, with shortcuts to its fields.
     public interface Holder {
         MappingValue value();

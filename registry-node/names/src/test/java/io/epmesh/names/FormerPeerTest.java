@@ -8,6 +8,7 @@ import io.epmesh.names.events.Event;
 import io.epmesh.names.table.NameEvents;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.names.table.PeerIncarnations;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +46,7 @@ class FormerPeerTest {
         assertThat(
                         NameEvents.between(
                                 table,
-                                table.next(mesh.snapshot(1), changes),
+                                table.next(mesh.snapshot(1), changes, Set.of()),
                                 changes,
                                 new PeerIncarnations()))
                 .extracting(Event.Draft::kind)

@@ -76,7 +76,7 @@ class MappingRulesTest {
         add(
                 new NodeMapping(
                         B,
-                        new MappingValue(Optional.empty(), 19000, true),
+                        new MappingValue(Optional.empty(), 19000, true, false),
                         "10.0.0.2",
                         "h1",
                         Optional.empty()));
@@ -96,7 +96,7 @@ class MappingRulesTest {
         add(
                 new NodeMapping(
                         B,
-                        new MappingValue(Optional.empty(), 19000, true),
+                        new MappingValue(Optional.empty(), 19000, true, false),
                         "10.0.0.2",
                         "h1",
                         Optional.empty()));
@@ -135,7 +135,7 @@ class MappingRulesTest {
     private static NodeMapping local(String writer, int port) {
         return new NodeMapping(
                 LOCAL,
-                new MappingValue(Optional.empty(), port, false),
+                new MappingValue(Optional.empty(), port, false, false),
                 "127.0.0.1",
                 writer,
                 Optional.empty());
@@ -147,7 +147,7 @@ class MappingRulesTest {
                 writer,
                 new NodeMapping(
                                 B,
-                                new MappingValue(Optional.empty(), port, false),
+                                new MappingValue(Optional.empty(), port, false, false),
                                 "10.0.0.2",
                                 "h" + writer,
                                 Optional.empty())

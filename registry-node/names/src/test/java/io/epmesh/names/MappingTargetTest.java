@@ -114,10 +114,15 @@ class MappingTargetTest {
         NodeMapping stored =
                 new NodeMapping(
                         FullName.parse(node),
-                        new MappingValue(Optional.ofNullable(host), 9100, false),
+                        new MappingValue(Optional.ofNullable(host), 9100, false, false),
                         "10.0.0.2",
                         "h1",
-                        Optional.of(new FollowedHost("h2", Optional.of(id(2)), Optional.empty())));
+                        Optional.of(
+                                new FollowedHost(
+                                        "h2",
+                                        Optional.of(id(2)),
+                                        Optional.empty(),
+                                        Optional.empty())));
         mesh.put(stored.key(), stored.encode());
         mesh.describe(2, "10.1.0.2", "h2", "10.0.0.2", "10.1.0.2");
         assertAddress(stored.node(), advertised);
@@ -323,7 +328,7 @@ class MappingTargetTest {
                 NodeMapping.key(APP),
                 new NodeMapping(
                                 APP,
-                                new MappingValue(Optional.of(host), 9100, false),
+                                new MappingValue(Optional.of(host), 9100, false, false),
                                 stored,
                                 "h2",
                                 Optional.empty())
@@ -335,7 +340,7 @@ class MappingTargetTest {
         MappingRequest request =
                 new MappingRequest(
                         FullName.parse(node),
-                        new MappingValue(Optional.ofNullable(host), 9100, false),
+                        new MappingValue(Optional.ofNullable(host), 9100, false, false),
                         Optional.ofNullable(address));
         MappingTarget target =
                 MappingTarget.of(

@@ -257,7 +257,7 @@ public final class MeshState {
     /// @param port distribution port
     /// @param writer the host where it was added
     public void map(String full, String address, int port, String writer) {
-        map(full, new MappingValue(Optional.empty(), port, false), address, writer);
+        map(full, new MappingValue(Optional.empty(), port, false, false), address, writer);
     }
 
     /// Adds the mapping of a member.
@@ -315,7 +315,7 @@ public final class MeshState {
         entriesChanged.clear();
         ownersChanged.clear();
         mappingsChanged.clear();
-        return table.next(snapshot(self), changes);
+        return table.next(snapshot(self), changes, Set.of());
     }
 
     /// {@return the table of the state, built from nothing}
@@ -323,7 +323,7 @@ public final class MeshState {
     /// @param self number of the peer that reads it
     public NameTable table(int self) {
         Changes all = new Changes(Map.of(), owners.keySet(), mappings.keySet());
-        return NameTable.empty(id(self)).next(snapshot(self), all);
+        return NameTable.empty(id(self)).next(snapshot(self), all, Set.of());
     }
 
     /// {@return the own nodes of a peer, as this state has them}

@@ -63,7 +63,7 @@ class TargetRulesTest {
         MappingRequest request =
                 new MappingRequest(
                         FullName.parse(node),
-                        new MappingValue(Optional.ofNullable(host), 1, false),
+                        new MappingValue(Optional.ofNullable(host), 1, false, false),
                         Optional.ofNullable(address));
         Function<String, Optional<String>> resolver = _ -> Optional.ofNullable(resolved);
 

@@ -149,7 +149,8 @@ class ValueLayoutTest extends LayoutTableTest {
     @Test
     void followedHost_isAppended_afterAllThatFormerVersionsRead() {
         FollowedHost followed =
-                new FollowedHost("h2", Optional.of(MeshState.id(2)), Optional.of("::1"));
+                new FollowedHost(
+                        "h2", Optional.of(MeshState.id(2)), Optional.of("::1"), Optional.empty());
         NodeMapping mapping =
                 new NodeMapping(
                         MAPPING.node(),
@@ -172,7 +173,7 @@ class ValueLayoutTest extends LayoutTableTest {
         NodeMapping plain =
                 new NodeMapping(
                         MAPPING.node(),
-                        new MappingValue(Optional.of("db"), 8001, false),
+                        new MappingValue(Optional.of("db"), 8001, false, false),
                         "10.0.0.9",
                         "h1",
                         Optional.empty());

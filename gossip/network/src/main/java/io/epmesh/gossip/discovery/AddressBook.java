@@ -93,7 +93,7 @@ public final class AddressBook {
                 new Incarnations(destination, now, destination),
                 (known, _) -> known.and(destination, now));
         dropSurplusPeer();
-        if (met.contains(listens) || !isMember(peer)) {
+        if (met.contains(listens) || !isLiving(peer)) {
             return;
         }
         if (living.contains(peer)) {
@@ -121,7 +121,7 @@ public final class AddressBook {
     /// The peers that have left the mesh, and at whose addresses this peer no longer looks.
     public synchronized List<Destination> gone() {
         return departed.keySet().stream()
-                .filter(peer -> !isMember(peer))
+                .filter(peer -> !isLiving(peer))
                 .flatMap(peer -> find(peer).stream())
                 .filter(it -> !met.contains(it.listens()))
                 .toList();
@@ -171,11 +171,11 @@ public final class AddressBook {
     private boolean hasMemberAt(InetSocketAddress address) {
         return peers.values().stream()
                 .map(Incarnations::current)
-                .anyMatch(it -> it.listens().equals(address) && isMember(it.peer()));
+                .anyMatch(it -> it.listens().equals(address) && isLiving(it.peer()));
     }
 
     /// Whether a peer is known, living or dead, and has not left.
-    private boolean isMember(PeerId peer) {
+    private boolean isLiving(PeerId peer) {
         Long leftAs = departed.get(peer);
         return find(peer).filter(it -> leftAs == null || it.incarnation() > leftAs).isPresent();
     }
@@ -274,7 +274,7 @@ public final class AddressBook {
     }
 
     private void wasAlive(PeerId peer) {
-        find(peer).filter(_ -> isMember(peer)).ifPresent(it -> meet(it.listens()));
+        find(peer).filter(_ -> isLiving(peer)).ifPresent(it -> meet(it.listens()));
     }
 
     private void meet(InetSocketAddress address) {

@@ -45,9 +45,9 @@ public final class Beacons implements AutoCloseable {
 
     /// Callbacks into the mesh, called on the thread `gossip-beacon`.
     ///
-    /// @param isMember whether a peer is a living peer
+    /// @param isLiving whether a peer counts as running
     /// @param heard receives the addresses of recent beacons
-    public record Mesh(Predicate<PeerId> isMember, Consumer<List<InetSocketAddress>> heard) {}
+    public record Mesh(Predicate<PeerId> isLiving, Consumer<List<InetSocketAddress>> heard) {}
 
     private final Beacon own;
     private final InetSocketAddress group;
@@ -153,7 +153,7 @@ public final class Beacons implements AutoCloseable {
         heard.put(new InetSocketAddress(from, beacon.port()), beacon.peer());
         if (beacon.isQuery()) {
             timer.queryReceived(System.nanoTime());
-        } else if (mesh.isMember().test(beacon.peer())) {
+        } else if (mesh.isLiving().test(beacon.peer())) {
             timer.beaconSent(System.nanoTime());
         }
     }

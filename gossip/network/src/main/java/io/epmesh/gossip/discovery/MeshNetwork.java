@@ -15,13 +15,6 @@ public interface MeshNetwork extends Network {
 
     PortCounters counters();
 
-    /// Messages that were not sent since the start: they were too long, the peer's address was
-    /// unknown, or this peer did not listen yet. Later losses are not known.
-    long dropped();
-
-    /// Failed attempts to join since the start.
-    long failedJoins();
-
     /// Connections and frames that were refused since the last attempt to join.
     long refused();
 

@@ -166,7 +166,7 @@ final class RetrySchedule {
                 dueAlternative(seed).ifPresent(chosen::add);
             }
         }
-        chosen.addAll(formerMembers(occupied, before, now));
+        chosen.addAll(lostPeers(occupied, before, now));
         occupiedLastRound = occupied;
         return chosen;
     }
@@ -208,7 +208,7 @@ final class RetrySchedule {
         return role == Role.NEIGHBOUR ? 1 : share();
     }
 
-    private List<InetSocketAddress> formerMembers(
+    private List<InetSocketAddress> lostPeers(
             Set<InetSocketAddress> occupied, Map<InetSocketAddress, Search> before, long now) {
         int share = share();
         List<Search> candidates =

@@ -28,7 +28,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -88,8 +87,6 @@ public final class DefaultNetwork implements MeshNetwork {
     private final JoinProblems problems;
     private final Seeds seeds;
     private final PortCounters counters = new PortCounters();
-    private final LongAdder dropped = new LongAdder();
-    private final LongAdder failedJoins = new LongAdder();
     private final JoinLoop loop = new JoinLoop();
 
     /// The top of the connected channel; null before and after.
@@ -154,18 +151,8 @@ public final class DefaultNetwork implements MeshNetwork {
     }
 
     @Override
-    public long dropped() {
-        return dropped.sum();
-    }
-
-    @Override
     public PortCounters counters() {
         return counters;
-    }
-
-    @Override
-    public long failedJoins() {
-        return failedJoins.sum();
     }
 
     @Override
@@ -214,13 +201,15 @@ public final class DefaultNetwork implements MeshNetwork {
     @Override
     public void send(PeerId to, byte[] message) {
         book.findForSending(to)
-                .ifPresentOrElse(it -> transmit(PeerAddress.of(it), message), dropped::increment);
+                .ifPresentOrElse(
+                        it -> transmit(PeerAddress.of(it), message), counters::countUnsent);
     }
 
     @Override
     public void send(PeerId to, long incarnation, byte[] message) {
         book.find(to, incarnation)
-                .ifPresentOrElse(it -> transmit(PeerAddress.of(it), message), dropped::increment);
+                .ifPresentOrElse(
+                        it -> transmit(PeerAddress.of(it), message), counters::countUnsent);
     }
 
     @Override
@@ -234,7 +223,7 @@ public final class DefaultNetwork implements MeshNetwork {
     private void transmit(Address to, byte[] message) {
         MembershipProtocol top = joined;
         if (top == null || message.length > MAX_MESSAGE_BYTES) {
-            dropped.increment();
+            counters.countUnsent();
         } else {
             top.send(to, message);
         }
@@ -275,7 +264,7 @@ public final class DefaultNetwork implements MeshNetwork {
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
-            failedJoins.increment();
+            counters.countFailedJoin();
             warnings.failed(settings.meshName(), place, e);
             return false;
         }

@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -62,8 +61,6 @@ final class JGroupsStackNetwork implements MeshNetwork {
     private final Consumer<MeshKey> onKey;
     private final PeerSearch search;
     private final PortCounters counters = new PortCounters();
-    private final LongAdder dropped = new LongAdder();
-    private final LongAdder failedJoins = new LongAdder();
     private final JoinLoop loop = new JoinLoop();
 
     private volatile Optional<StackChannel> channel = Optional.empty();
@@ -100,14 +97,14 @@ final class JGroupsStackNetwork implements MeshNetwork {
     @Override
     public void send(PeerId to, byte[] message) {
         if (channel.filter(it -> it.send(to, message)).isEmpty()) {
-            dropped.increment();
+            counters.countUnsent();
         }
     }
 
     @Override
     public void send(PeerId to, long incarnation, byte[] message) {
         if (channel.filter(it -> it.send(to, incarnation, message)).isEmpty()) {
-            dropped.increment();
+            counters.countUnsent();
         }
     }
 
@@ -196,16 +193,6 @@ final class JGroupsStackNetwork implements MeshNetwork {
     }
 
     @Override
-    public long dropped() {
-        return dropped.sum();
-    }
-
-    @Override
-    public long failedJoins() {
-        return failedJoins.sum();
-    }
-
-    @Override
     public long refused() {
         return channel.map(it -> it.sockets().rejectedCount()).orElse(0L);
     }
@@ -240,7 +227,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
         } catch (Exception
                 | LinkageError
                 | ServiceConfigurationError e) { // plug-ins throw any of them
-            failedJoins.increment();
+            counters.countFailedJoin();
             if (absent != null) {
                 return false; // keep reporting the source's failure instead
             }

@@ -11,15 +11,15 @@ import java.security.NoSuchAlgorithmException;
 /// The first bytes of each side of a connection: who speaks, and for which mesh.
 ///
 /// ```
-/// magic:4 "EPMG"  least:1  highest:1  reserved:2 (0)
+/// magic:4 "EPMG"  lowest:1  highest:1  reserved:2 (0)
 /// mesh:8          first bytes of the SHA-256 of the mesh name
 /// high:8 low:8    peer id
 /// incarnation:8
 /// ```
 ///
 /// These bytes never change. `lowest` and `highest` are the protocol versions that the caller
-/// speaks; 0 as the highest stands for the least. The caller is accepted if this peer speaks one of
-/// them. It speaks the least until the called peer answers.
+/// speaks; 0 as the highest stands for the lowest. The caller is accepted if this peer speaks one
+/// of them. It speaks the lowest until the called peer answers.
 ///
 /// @param versions that the sender speaks
 /// @param mesh digest of the mesh name

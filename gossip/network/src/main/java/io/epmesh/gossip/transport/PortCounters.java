@@ -8,8 +8,28 @@ public final class PortCounters {
     final LongAdder dials = new LongAdder();
     final LongAdder deferredDials = new LongAdder();
     final LongAdder droppedFrames = new LongAdder();
+    private final LongAdder unsent = new LongAdder();
+    private final LongAdder failedJoins = new LongAdder();
 
     public PortCounters() {}
+
+    public void countUnsent() {
+        unsent.increment();
+    }
+
+    public void countFailedJoin() {
+        failedJoins.increment();
+    }
+
+    /// Messages that were too long, or whose peer's address was unknown, or that came before this
+    /// peer listened.
+    public long unsent() {
+        return unsent.sum();
+    }
+
+    public long failedJoins() {
+        return failedJoins.sum();
+    }
 
     public void countDial() {
         dials.increment();

@@ -210,7 +210,7 @@ class AddressBookTest {
     }
 
     @Test
-    void dueAddresses_formerMembersAfterDays_onlyTheLastAreTried() {
+    void dueAddresses_lostPeersAfterDays_onlyTheLastAreTried() {
         book.learn(ONE, 1, A);
         book.view(Set.of(ONE));
         book.remember(places(100, 200));

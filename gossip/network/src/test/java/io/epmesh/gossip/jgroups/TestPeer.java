@@ -300,7 +300,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     }
 
     void awaitFailedJoins(int count) throws InterruptedException, TimeoutException {
-        await("failed join", peer -> peer.network.failedJoins() >= count);
+        await("failed join", peer -> peer.network.counters().failedJoins() >= count);
     }
 
     /// Where this peer listens; empty until it is bound.
@@ -319,7 +319,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     }
 
     void awaitDropped(long count) throws InterruptedException, TimeoutException {
-        await(count + " dropped", peer -> peer.network.dropped() == count);
+        await(count + " dropped", peer -> peer.network.counters().unsent() == count);
     }
 
     /// Waits until this peer listens, and returns its address.

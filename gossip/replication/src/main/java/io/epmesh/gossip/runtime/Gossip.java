@@ -109,6 +109,7 @@ public final class Gossip implements AutoCloseable {
     private volatile MembershipStatistics membership;
     private volatile RoundTrips roundTrips;
     private volatile Mappings mappings;
+    private volatile Snapshot snapshot;
     private volatile boolean hasCaughtUp;
     private volatile boolean stopped;
 
@@ -165,10 +166,10 @@ public final class Gossip implements AutoCloseable {
         this.membership = replica.membershipStatistics();
         this.roundTrips = replica.roundTrips();
         this.mappings = replica.mappings();
-        begin();
+        this.snapshot = begin();
     }
 
-    private void begin() {
+    private Snapshot begin() {
         replica.own(own.entries());
         replica.brought(own.brought());
         Publication first =
@@ -176,6 +177,7 @@ public final class Gossip implements AutoCloseable {
                         .publication()
                         .orElseThrow(() -> new IllegalStateException("nothing to publish"));
         listener.published(first.snapshot(), first.changes());
+        return first.snapshot();
     }
 
     /// Starts the threads and the network, and returns at once.
@@ -202,6 +204,11 @@ public final class Gossip implements AutoCloseable {
         return JournalWriter.replay(records).byKey().values();
     }
 
+    /// The newest state; it has only this peer until others are met.
+    public Snapshot snapshot() {
+        return snapshot;
+    }
+
     /// Whether the snapshot covers the whole mesh. That is so if this peer has received another
     /// one's state, or [may start alone][Network#mayStartAlone].
     public boolean hasJoined() {
@@ -221,13 +228,13 @@ public final class Gossip implements AutoCloseable {
     /// Waits until this peer has the mappings of the other peers, or for at most three seconds on
     /// fast links.
     ///
-    /// @param missesMembers whether peers of an earlier run have not appeared yet
+    /// @param missesPeers whether peers of an earlier run have not appeared yet
     /// @return the peers whose writes it may lack; fails with [UnavailableException] if this peer
     ///   cannot ask
-    public CompletionStage<Set<PeerId>> catchUp(BooleanSupplier missesMembers) {
+    public CompletionStage<Set<PeerId>> catchUp(BooleanSupplier missesPeers) {
         CompletableFuture<Set<PeerId>> answer = new CompletableFuture<>();
         BooleanSupplier expectsOthers =
-                () -> !(hasCaughtUp || isOnlySeed()) || missesMembers.getAsBoolean();
+                () -> !(hasCaughtUp || isOnlySeed()) || missesPeers.getAsBoolean();
         inbox.request(
                 (replica, now) ->
                         replica.statusQueries().barrier().await(expectsOthers, answer, now),
@@ -462,8 +469,9 @@ public final class Gossip implements AutoCloseable {
     }
 
     private void publish(Publication publication) {
+        snapshot = publication.snapshot();
         if (!publication.changes().owners().isEmpty()) {
-            network.view(publication.snapshot().livingOthers());
+            network.view(snapshot.livingOthers());
         }
         listener.published(publication.snapshot(), publication.changes());
     }

@@ -1,6 +1,7 @@
 package io.epmesh.api.config;
 
 import java.util.List;
+import java.util.Optional;
 
 /// Interprets the settings that a running peer reports. Their values are spelled as the user wrote
 /// them, and a peer of the previous release may lack a key.
@@ -15,10 +16,16 @@ public record ReportedSettings(List<Setting> settings) {
         return has(ConfigurationKey.RELAY, Syntax.RELAY_MODE, RelayMode.ALL);
     }
 
-    private <T> boolean has(ConfigurationKey key, Syntax<T> syntax, T value) {
+    /// {@return the value of a key; empty text if the peer lacks the key}
+    public String value(String key) {
         return settings.stream()
-                .filter(it -> it.key().equals(key.key()))
-                .flatMap(it -> syntax.reader().apply(it.value()).stream())
-                .anyMatch(value::equals);
+                .filter(it -> it.key().equals(key))
+                .map(Setting::value)
+                .findFirst()
+                .orElse("");
+    }
+
+    private <T> boolean has(ConfigurationKey key, Syntax<T> syntax, T value) {
+        return syntax.reader().apply(value(key.key())).equals(Optional.of(value));
     }
 }

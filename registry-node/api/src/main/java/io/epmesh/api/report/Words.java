@@ -41,7 +41,12 @@ public final class Words {
 
     /// {@return the first [#MAX_LISTED] names, and the number of the others}
     public static String first(List<String> names) {
-        String listed = String.join(" ", names.subList(0, Math.min(MAX_LISTED, names.size())));
+        return first(names, " ");
+    }
+
+    public static String first(List<String> names, String separator) {
+        String listed =
+                String.join(separator, names.subList(0, Math.min(MAX_LISTED, names.size())));
         int more = names.size() - MAX_LISTED;
         return more > 0 ? "%s and %d more".formatted(listed, more) : listed;
     }

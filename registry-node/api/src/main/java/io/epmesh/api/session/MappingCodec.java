@@ -140,7 +140,7 @@ final class MappingCodec {
 
     private static SentMapping head(FieldReader in) {
         return new SentMapping(
-                in.string("node"), new MappingValue(host(in), in.u16("port"), false));
+                in.string("node"), new MappingValue(host(in), in.u16("port"), false, false));
     }
 
     private static Optional<String> host(FieldReader in) {

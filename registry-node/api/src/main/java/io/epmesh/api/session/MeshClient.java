@@ -10,7 +10,6 @@ import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.MappingEntry;
-import io.epmesh.names.MappingValue;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
@@ -249,15 +248,6 @@ public final class MeshClient implements AutoCloseable {
                 NameCalls.EVENTS,
                 new NameCalls.Events(Optional.empty(), true),
                 part -> more.test(part.elements()));
-    }
-
-    /// Adds a mapping.
-    ///
-    /// @param node full name
-    /// @param host where the node listens; empty: the peer derives it
-    /// @param port distribution port, 1..65535
-    public WriteOutcome addMapping(String node, Optional<String> host, int port) {
-        return write(MappingCalls.ADD, new SentMapping(node, new MappingValue(host, port, false)));
     }
 
     /// Removes the mapping of a full name.

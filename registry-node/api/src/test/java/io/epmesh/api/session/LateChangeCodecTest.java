@@ -17,7 +17,8 @@ class LateChangeCodecTest {
                         MappingCalls.ADD_LATE,
                         new MappingCalls.AddLate(
                                 new SentMapping(
-                                        "b@h2", new MappingValue(Optional.of("db"), 8002, false)),
+                                        "b@h2",
+                                        new MappingValue(Optional.of("db"), 8002, false, false)),
                                 MADE)));
     }
 

@@ -20,7 +20,7 @@ class MappingBatchTest {
     private static final MappingRequest ADDITION =
             new MappingRequest(
                     A,
-                    new MappingValue(Optional.of("h"), 80, true),
+                    new MappingValue(Optional.of("h"), 80, true, false),
                     Optional.of("10.0.0.1"),
                     Optional.of(new MappingTarget("10.0.0.2", Optional.empty())));
 

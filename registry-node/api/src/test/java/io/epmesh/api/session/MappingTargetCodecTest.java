@@ -34,7 +34,7 @@ class MappingTargetCodecTest {
 
     @Test
     void changeOfABatch_hasItsTargetLast() {
-        MappingValue value = new MappingValue(Optional.empty(), 1, false);
+        MappingValue value = new MappingValue(Optional.empty(), 1, false, false);
         SentMapping put = new SentMapping("b@h2", value, Optional.of("::2"), TARGET);
         MappingBatch.Change change = new MappingBatch.Change("b@h2", Optional.of(put));
         FieldWriter out = new FieldWriter();
@@ -50,7 +50,7 @@ class MappingTargetCodecTest {
         MappingEntry mapping =
                 new MappingEntry(
                         FullName.parse("b@h2"),
-                        new MappingValue(Optional.empty(), 1, override),
+                        new MappingValue(Optional.empty(), 1, override, false),
                         "::2",
                         Optional.empty(),
                         Instant.EPOCH,

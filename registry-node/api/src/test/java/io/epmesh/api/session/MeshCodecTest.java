@@ -76,7 +76,10 @@ class MeshCodecTest extends CallTableTest {
                                             new SentMapping(
                                                     "b@h2",
                                                     new MappingValue(
-                                                            Optional.of("db"), 8002, false)))),
+                                                            Optional.of("db"),
+                                                            8002,
+                                                            false,
+                                                            false)))),
                             Map.entry(
                                     "add-mapping-no-host",
                                     Request.of(
@@ -84,7 +87,10 @@ class MeshCodecTest extends CallTableTest {
                                             new SentMapping(
                                                     "b@h2",
                                                     new MappingValue(
-                                                            Optional.empty(), 65535, false)))),
+                                                            Optional.empty(),
+                                                            65535,
+                                                            false,
+                                                            false)))),
                             Map.entry("remove-mapping", Request.of(MappingCalls.REMOVE, "b@h2")),
                             Map.entry("status", Request.of(PeerCalls.STATUS)),
                             Map.entry(

@@ -47,8 +47,9 @@ public record StatusCommand(PeerOptions peer) implements Command {
                 PeerNames names = new PeerNames(status, orphaned);
                 new PeerTables(status, names).print(peer.terminal().out());
                 Optional<List<Setting>> settings = settings(client);
+                var reported = new ReportedSettings(settings.orElse(List.of()));
                 print(
-                        new StatusSummary(status, own, peers, settings.orElse(List.of()), names),
+                        new StatusSummary(status, own, peers, reported, names),
                         mesh,
                         settings.isPresent());
             }
@@ -86,7 +87,7 @@ public record StatusCommand(PeerOptions peer) implements Command {
         }
         summary.problems().forEach(terminal::printLine);
         // The check dials the nodes of the peer's host, which a forwarded port does not lead to.
-        if (new ReportedSettings(summary.settings()).nodeTls() && !peer.isForwarded()) {
+        if (summary.settings().nodeTls() && !peer.isForwarded()) {
             clearText().map(StatusSummary::problem).forEach(terminal::printLine);
         }
         terminal.printLine("");

@@ -2,7 +2,7 @@ package io.epmesh.cli.health;
 
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
-import io.epmesh.api.config.Setting;
+import io.epmesh.api.config.ReportedSettings;
 import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.config.Syntax;
 import io.epmesh.api.disk.UnwrittenFile;
@@ -36,7 +36,7 @@ record StatusSummary(
         Status status,
         Readiness own,
         List<PeerEntry> peers,
-        List<Setting> settings,
+        ReportedSettings settings,
         PeerNames names) {
 
     List<String> hosts(String meshName) {
@@ -74,8 +74,8 @@ record StatusSummary(
             return "joined";
         }
         boolean isClosed =
-                setting(ConfigurationKey.KEY_FILE).equals(Syntax.NONE)
-                        && Addresses.parse(setting(ConfigurationKey.GOSSIP_ADDRESS))
+                settings.value(ConfigurationKey.KEY_FILE.key()).equals(Syntax.NONE)
+                        && Addresses.parse(settings.value(ConfigurationKey.GOSSIP_ADDRESS.key()))
                                 .filter(InetAddress::isLoopbackAddress)
                                 .isPresent();
         return isClosed
@@ -125,7 +125,7 @@ record StatusSummary(
     }
 
     String dashboard() {
-        String http = setting(ConfigurationKey.HTTP);
+        String http = settings.value(ConfigurationKey.HTTP.key());
         return line(
                 "dashboard",
                 http.endsWith(":0")
@@ -195,14 +195,6 @@ record StatusSummary(
         return Stream.concat(status.silent().stream(), Status.orphaned(peers.iterator()).stream())
                 .distinct()
                 .toList();
-    }
-
-    private String setting(ConfigurationKey key) {
-        return settings.stream()
-                .filter(it -> it.key().equals(key.key()))
-                .map(Setting::value)
-                .findFirst()
-                .orElse("");
     }
 
     private static String line(String label, String text) {

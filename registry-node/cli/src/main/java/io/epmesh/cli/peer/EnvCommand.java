@@ -210,7 +210,7 @@ public final class EnvCommand implements Command {
     /// empty.
     private void checkAccess(Path dataDir) {
         Path hosts = dataDir.resolve(Inetrc.HOSTS_FILE_NAME);
-        if (!Files.notExists(hosts) && !Files.isReadable(hosts)) {
+        if (FileErrors.isUnreadable(hosts)) {
             peer.terminal()
                     .error(
                             ("this user cannot read %s, so its nodes get no host names from the"

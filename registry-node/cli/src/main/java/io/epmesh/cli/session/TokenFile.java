@@ -5,8 +5,8 @@ import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.Sources;
 import io.epmesh.api.config.Syntax;
+import io.epmesh.base.files.FileErrors;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -21,8 +21,7 @@ final class TokenFile {
         try {
             return file.isPresent() ? Optional.of(Operator.read(file.get())) : Optional.empty();
         } catch (IOException e) {
-            boolean isDenied =
-                    file.filter(it -> !Files.isReadable(it) && !Files.notExists(it)).isPresent();
+            boolean isDenied = file.filter(FileErrors::isUnreadable).isPresent();
             throw new ConfigurationException(
                     e.getMessage() + (isDenied ? ". " + Operator.SERVICE_ADVICE : ""));
         }

@@ -104,7 +104,7 @@ class BackupTest {
         NodeMapping fixed =
                 new NodeMapping(
                         APP,
-                        new MappingValue(Optional.of("h2"), 1, false),
+                        new MappingValue(Optional.of("h2"), 1, false, false),
                         "10.0.0.77",
                         "h2",
                         Optional.empty());

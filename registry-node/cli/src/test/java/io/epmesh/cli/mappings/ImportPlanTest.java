@@ -45,7 +45,7 @@ class ImportPlanTest {
         MappingEntry followed =
                 new MappingEntry(
                         FullName.parse("a@web"),
-                        new MappingValue(Optional.of("h2"), 1, false),
+                        new MappingValue(Optional.of("h2"), 1, false, false),
                         "10.0.0.22",
                         Optional.of("h2"),
                         Instant.EPOCH,

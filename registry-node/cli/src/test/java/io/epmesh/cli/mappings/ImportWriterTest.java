@@ -64,7 +64,7 @@ class ImportWriterTest {
                 List.of(
                         new MappingEntry(
                                 FullName.parse("n1@db"),
-                                new MappingValue(Optional.of("192.0.2.1"), 1, false),
+                                new MappingValue(Optional.of("192.0.2.1"), 1, false, false),
                                 "192.0.2.1",
                                 Optional.of("h1"),
                                 Instant.EPOCH,

@@ -32,7 +32,7 @@ class MappingFileTest {
 
     private static MappingRequest at(String host) {
         return new MappingRequest(
-                NODE, new MappingValue(Optional.of(host), 9100, false), Optional.empty());
+                NODE, new MappingValue(Optional.of(host), 9100, false, false), Optional.empty());
     }
 
     @ParameterizedTest
@@ -79,7 +79,9 @@ class MappingFileTest {
                 """;
         var overriding =
                 new MappingRequest(
-                        NODE, new MappingValue(Optional.empty(), 9100, true), Optional.empty());
+                        NODE,
+                        new MappingValue(Optional.empty(), 9100, true, false),
+                        Optional.empty());
         assertThat(read(text))
                 .containsExactly(
                         overriding,
@@ -87,7 +89,7 @@ class MappingFileTest {
                         at("2001:db8::8"),
                         new MappingRequest(
                                 NODE,
-                                new MappingValue(Optional.of("db"), 9100, false),
+                                new MappingValue(Optional.of("db"), 9100, false, false),
                                 Optional.of("10.0.0.8")),
                         overriding);
     }

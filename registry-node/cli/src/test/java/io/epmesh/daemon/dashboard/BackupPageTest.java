@@ -1,5 +1,6 @@
 package io.epmesh.daemon.dashboard;
 
+import static io.epmesh.daemon.SessionWrites.addMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.config.ConfigurationKey;
@@ -32,7 +33,7 @@ class BackupPageTest extends DashboardFixture {
             browser.awaitText("#link", "read-only");
             assertThat(browser.eval("document.getElementById('add').checkVisibility()"))
                     .isEqualTo(false);
-            session.addMapping("b@h9", Optional.of("127.0.0.9"), 9003);
+            addMapping(session, "b@h9", Optional.of("127.0.0.9"), 9003);
             browser.awaitText("td a", "b@h9");
             String backup = browser.save("#save");
             browser.go("/names");

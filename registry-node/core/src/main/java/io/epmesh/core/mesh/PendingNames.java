@@ -115,7 +115,7 @@ public final class PendingNames {
     /// same short name.
     private boolean isHostOfAPeer(String host) {
         return table().peerOfHost(host).isPresent()
-                || published.absentMembers().stream()
+                || published.absentSavedPeers().stream()
                         .anyMatch(peer -> peer.description().hosts().contains(host));
     }
 

@@ -85,7 +85,7 @@ public final class ReplicatedMesh implements Mesh {
         NameHistory history();
 
         /// The peers that are only remembered from before a restart.
-        List<SavedPeer> absentMembers();
+        List<SavedPeer> absentSavedPeers();
 
         /// See [Mesh#onChange].
         Runnable onChange(Runnable changed);
@@ -210,7 +210,7 @@ public final class ReplicatedMesh implements Mesh {
         }
         return replication
                 .running()
-                .catchUp(() -> !published.absentMembers().isEmpty())
+                .catchUp(() -> !published.absentSavedPeers().isEmpty())
                 // Catching up fails if gossip is overloaded or restarts under a new identity. All
                 // other living peers then count as unconfirmed.
                 .exceptionally(_ -> table().snapshot().livingOthers())
@@ -226,7 +226,7 @@ public final class ReplicatedMesh implements Mesh {
         List<String> hosts =
                 Stream.concat(
                                 hosts(unconfirmed),
-                                published.absentMembers().stream()
+                                published.absentSavedPeers().stream()
                                         .map(it -> it.description().hosts().getFirst()))
                         .distinct()
                         .sorted(NaturalOrder.TEXTS)
@@ -270,12 +270,12 @@ public final class ReplicatedMesh implements Mesh {
     /// seconds even if it has reached nobody.
     private boolean hasCaughtUp() {
         Gossip now = replication.running();
-        return now.hasCaughtUp() || (now.isOnlySeed() && published.absentMembers().isEmpty());
+        return now.hasCaughtUp() || (now.isOnlySeed() && published.absentSavedPeers().isEmpty());
     }
 
     private boolean isAlone() {
         return table().snapshot().owners().size() == 1
-                && published.absentMembers().isEmpty()
+                && published.absentSavedPeers().isEmpty()
                 && hasCaughtUp();
     }
 
@@ -285,7 +285,7 @@ public final class ReplicatedMesh implements Mesh {
         // the iteration is not listed twice.
         Stream<PeerEntry> absent =
                 Stream.of(published)
-                        .flatMap(it -> it.absentMembers().stream())
+                        .flatMap(it -> it.absentSavedPeers().stream())
                         .map(SavedPeer::entry);
         return Stream.concat(
                         StreamSupport.stream(
@@ -433,7 +433,7 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     private Optional<SavedPeer> remembered(PeerId peer) {
-        return published.absentMembers().stream().filter(it -> it.id().equals(peer)).findFirst();
+        return published.absentSavedPeers().stream().filter(it -> it.id().equals(peer)).findFirst();
     }
 
     private CompletionStage<WriteOutcome> forget(PeerId peer) {

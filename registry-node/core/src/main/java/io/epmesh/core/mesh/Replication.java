@@ -56,7 +56,7 @@ public final class Replication
     private final SavedPeersFile savedPeersFile;
     private final DataModes modes;
     private volatile NameHistory history;
-    private volatile SavedPeers members = SavedPeers.NONE;
+    private volatile SavedPeers savedPeers = SavedPeers.NONE;
 
     /// Null until something is published.
     private volatile @Nullable Gossip gossip;
@@ -78,10 +78,10 @@ public final class Replication
         this.renewal = new IdentityRenewal(this, directory, mesh, threads);
         this.history = begin(identity(), random);
         this.savedPeersFile =
-                new SavedPeersFile(directory, () -> members.all(), nodes::hosts, onBug);
+                new SavedPeersFile(directory, () -> savedPeers.all(), nodes::hosts, onBug);
         this.modes = new DataModes(directory, onBug);
         if (identity().persistent()) {
-            members = SavedPeers.of(savedPeersFile.read(), Instant.now());
+            savedPeers = SavedPeers.of(savedPeersFile.read(), Instant.now());
         }
     }
 
@@ -132,7 +132,7 @@ public final class Replication
 
     @Override
     public List<PeerDescription> absentPeers() {
-        return absentMembers().stream().map(SavedPeer::description).toList();
+        return absentSavedPeers().stream().map(SavedPeer::description).toList();
     }
 
     /// The peers that knew this host before it restarted; none if it had left the mesh, or has a
@@ -140,7 +140,7 @@ public final class Replication
     public Set<PeerId> previouslyKnownPeers() {
         return savedPeersFile.saysLeft() || savedPeersFile.saysRenamed()
                 ? Set.of()
-                : members.absent().keySet();
+                : savedPeers.absent().keySet();
     }
 
     /// Records on disk that this peer has left the mesh. At its next start it then knows that the
@@ -152,8 +152,8 @@ public final class Replication
     }
 
     @Override
-    public List<SavedPeer> absentMembers() {
-        return members.absentAt(Instant.now());
+    public List<SavedPeer> absentSavedPeers() {
+        return savedPeers.absentAt(Instant.now());
     }
 
     @Override
@@ -218,7 +218,7 @@ public final class Replication
         NameHistory before = history;
         if (!snapshot.self().equals(before.table().snapshot().self())) { // a new identity
             before = begin(identity(), random);
-            members = SavedPeers.of(members.all(), Instant.now());
+            savedPeers = SavedPeers.of(savedPeers.all(), Instant.now());
         }
         history = before.next(before.table().next(snapshot, changes, absentHosts(snapshot)));
         remember(changes);
@@ -235,7 +235,7 @@ public final class Replication
 
     /// The hosts that this peer remembers, and that gossip has not reported since its start.
     private Set<PeerHosts.Host> absentHosts(Snapshot snapshot) {
-        return absentMembers().stream()
+        return absentSavedPeers().stream()
                 .filter(it -> !snapshot.owners().containsKey(it.id()))
                 .map(it -> PeerHosts.Host.of(it.id(), it.description(), false))
                 .collect(Collectors.toSet());
@@ -243,9 +243,9 @@ public final class Replication
 
     @SuppressWarnings("ReferenceEquality") // equals would walk all members at each change of a name
     private void remember(Changes changes) {
-        SavedPeers next = members.next(history.table(), changes, Instant.now());
-        if (next != members) {
-            members = next;
+        SavedPeers next = savedPeers.next(history.table(), changes, Instant.now());
+        if (next != savedPeers) {
+            savedPeers = next;
             if (identity().persistent()) {
                 savedPeersFile.changed();
             }

@@ -56,7 +56,7 @@ public abstract class LookupFixture {
         NodeMapping override =
                 new NodeMapping(
                         FullName.parse("nat@h1"),
-                        new MappingValue(Optional.empty(), 8011, true),
+                        new MappingValue(Optional.empty(), 8011, true, false),
                         "10.0.0.1",
                         "h1",
                         Optional.empty());

@@ -54,7 +54,7 @@ class ResolverTest extends LookupFixture {
         NodeMapping explicit =
                 new NodeMapping(
                         FullName.parse("p@pod"),
-                        new MappingValue(Optional.of("10.0.0.3"), 9043, false),
+                        new MappingValue(Optional.of("10.0.0.3"), 9043, false, false),
                         "10.0.0.3",
                         "h1",
                         Optional.empty());

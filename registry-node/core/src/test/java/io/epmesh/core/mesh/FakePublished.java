@@ -5,7 +5,7 @@ import io.epmesh.names.watch.NameHistory;
 import java.util.List;
 
 /// Shows the mesh as peer 1 sees it. A test calls the listeners itself.
-record FakePublished(MeshState mesh, List<SavedPeer> absentMembers, List<Runnable> listeners)
+record FakePublished(MeshState mesh, List<SavedPeer> absentSavedPeers, List<Runnable> listeners)
         implements ReplicatedMesh.Published {
     @Override
     public NameHistory history() {

@@ -430,6 +430,6 @@ class ReplicatedMeshTest {
 
     private static MappingRequest request(String node, Optional<String> host, int port) {
         return new MappingRequest(
-                FullName.parse(node), new MappingValue(host, port, false), Optional.empty());
+                FullName.parse(node), new MappingValue(host, port, false, false), Optional.empty());
     }
 }

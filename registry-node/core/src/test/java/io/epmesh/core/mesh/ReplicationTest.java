@@ -209,7 +209,7 @@ class ReplicationTest {
         NodeMapping mapping =
                 new NodeMapping(
                         MAPPED,
-                        new MappingValue(Optional.empty(), 8001, false),
+                        new MappingValue(Optional.empty(), 8001, false, false),
                         "10.0.0.9",
                         "h1",
                         Optional.empty());

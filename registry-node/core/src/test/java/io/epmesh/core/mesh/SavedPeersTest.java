@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,7 +111,7 @@ class SavedPeersTest {
 
     private void publish() {
         Changes changes = mesh.changes();
-        table = table.next(mesh.snapshot(1), changes);
+        table = table.next(mesh.snapshot(1), changes, Set.of());
         members = members.next(table, changes, now);
     }
 

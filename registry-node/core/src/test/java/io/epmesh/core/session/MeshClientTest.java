@@ -8,16 +8,19 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.epmesh.api.Samples;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.session.Frame;
+import io.epmesh.api.session.MappingCalls;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.api.session.MeshCodec;
 import io.epmesh.api.session.Nothing;
 import io.epmesh.api.session.PeerCalls;
 import io.epmesh.api.session.Request;
+import io.epmesh.api.session.SentMapping;
 import io.epmesh.api.session.Welcome;
 import io.epmesh.base.TestPorts;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.MappingValue;
 import io.epmesh.names.Scope;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -57,8 +60,10 @@ class MeshClientTest {
             assertThat(client.status()).isEqualTo(Samples.DIVERGED);
             assertThat(client.settings()).containsExactly(SETTING);
             client.authorize(Optional.empty());
-            assertThat(client.addMapping("b@h2", Optional.of("db"), 8002))
-                    .isEqualTo(new WriteOutcome.Done());
+            var mapping =
+                    new SentMapping(
+                            "b@h2", new MappingValue(Optional.of("db"), 8002, false, false));
+            assertThat(client.write(MappingCalls.ADD, mapping)).isEqualTo(new WriteOutcome.Done());
             assertThat(client.removeMapping("b@h2")).isEqualTo(new WriteOutcome.Done());
             assertThat(client.write(PeerCalls.FORGET, "h3")).isEqualTo(new WriteOutcome.Done());
             assertThat(client.leave()).isEqualTo(new WriteOutcome.Done());

@@ -195,7 +195,8 @@ class MeshSessionHandlerTest extends SessionFixture {
                 Request.of(
                         MappingCalls.ADD,
                         new SentMapping(
-                                "b@h2", new MappingValue(Optional.of("db.test"), 8002, false))));
+                                "b@h2",
+                                new MappingValue(Optional.of("db.test"), 8002, false, false))));
         send(2, Request.of(MappingCalls.REMOVE, "b@h2"));
         send(3, Request.of(PeerCalls.FORGET, "h3"));
         send(4, Request.of(PeerCalls.LEAVE));
@@ -203,14 +204,16 @@ class MeshSessionHandlerTest extends SessionFixture {
                 5,
                 Request.of(
                         MappingCalls.OVERRIDE,
-                        new SentMapping("b@h2", new MappingValue(Optional.empty(), 8002, false))));
+                        new SentMapping(
+                                "b@h2", new MappingValue(Optional.empty(), 8002, false, false))));
         send(
                 6,
                 Request.of(
                         MappingCalls.ADD_LATE,
                         new MappingCalls.AddLate(
                                 new SentMapping(
-                                        "b@h2", new MappingValue(Optional.empty(), 8002, false)),
+                                        "b@h2",
+                                        new MappingValue(Optional.empty(), 8002, false, false)),
                                 Instant.EPOCH)));
         send(
                 7,
@@ -276,12 +279,14 @@ class MeshSessionHandlerTest extends SessionFixture {
                 Request.of(
                         MappingCalls.ADD,
                         new SentMapping(
-                                "b@h2", new MappingValue(Optional.of("db.test"), 8002, false))));
+                                "b@h2",
+                                new MappingValue(Optional.of("db.test"), 8002, false, false))));
         send(
                 2,
                 Request.of(
                         MappingCalls.ADD,
-                        new SentMapping("c@h2", new MappingValue(Optional.empty(), 8003, false))));
+                        new SentMapping(
+                                "c@h2", new MappingValue(Optional.empty(), 8003, false, false))));
         send(3, Request.of(MappingCalls.REMOVE, "b@h2"));
         send(4, Request.of(PeerCalls.FORGET, "h3"));
         send(5, Request.of(PeerCalls.LEAVE));
@@ -306,7 +311,8 @@ class MeshSessionHandlerTest extends SessionFixture {
                 1,
                 Request.of(
                         MappingCalls.ADD,
-                        new SentMapping("b@h2", new MappingValue(Optional.empty(), 8002, false))));
+                        new SentMapping(
+                                "b@h2", new MappingValue(Optional.empty(), 8002, false, false))));
         send(2, Request.of(MappingCalls.REMOVE, "b@h2"));
         send(3, Request.of(PeerCalls.FORGET, "h3"));
         send(4, Request.of(PeerCalls.LEAVE));
@@ -317,7 +323,8 @@ class MeshSessionHandlerTest extends SessionFixture {
                         MappingCalls.ADD_LATE,
                         new MappingCalls.AddLate(
                                 new SentMapping(
-                                        "b@h2", new MappingValue(Optional.empty(), 8002, false)),
+                                        "b@h2",
+                                        new MappingValue(Optional.empty(), 8002, false, false)),
                                 Instant.EPOCH)));
         send(
                 7,
@@ -359,7 +366,8 @@ class MeshSessionHandlerTest extends SessionFixture {
                 1,
                 Request.of(
                         MappingCalls.ADD,
-                        new SentMapping("b", new MappingValue(Optional.empty(), 8002, false))));
+                        new SentMapping(
+                                "b", new MappingValue(Optional.empty(), 8002, false, false))));
         assertFailure(
                 read(),
                 1,
@@ -369,13 +377,15 @@ class MeshSessionHandlerTest extends SessionFixture {
                 2,
                 Request.of(
                         MappingCalls.ADD,
-                        new SentMapping("b@h2", new MappingValue(Optional.empty(), 0, false))));
+                        new SentMapping(
+                                "b@h2", new MappingValue(Optional.empty(), 0, false, false))));
         assertFailure(read(), 2, ErrorCode.BAD_ARGUMENT, "port: 0 (expected: 1..65535)");
         send(
                 3,
                 Request.of(
                         MappingCalls.ADD,
-                        new SentMapping("b@h2", new MappingValue(Optional.of("a b"), 1, false))));
+                        new SentMapping(
+                                "b@h2", new MappingValue(Optional.of("a b"), 1, false, false))));
         assertThat(failure(read(), 3).code()).isEqualTo(ErrorCode.BAD_ARGUMENT.number());
         send(4, Request.of(NameCalls.LIST, new NameCalls.Query(Scope.MESH, Optional.of(""))));
         assertThat(failure(read(), 4).code()).isEqualTo(ErrorCode.BAD_ARGUMENT.number());

@@ -1,5 +1,6 @@
 package io.epmesh.daemon.dashboard;
 
+import static io.epmesh.daemon.SessionWrites.addMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.addon.relay.api.RelayClient;
@@ -153,7 +154,7 @@ class DashboardTest extends DashboardFixture {
     void hostileName_isText_everywhere() throws Exception {
         try (MeshClient session = mesh.peer(0).session()) {
             String node = HOSTILE + "@h1";
-            session.addMapping(node, Optional.of("127.0.0.1"), 8_001);
+            addMapping(session, node, Optional.of("127.0.0.1"), 8_001);
             show("h2", "/names");
             browser.awaitText("td.node", HOSTILE);
             browser.go("/");
@@ -265,7 +266,7 @@ class DashboardTest extends DashboardFixture {
         List<String> others = List.of("x@far1", "x@far2", "x@far3", "x@far4");
         try {
             for (String other : others) {
-                session(it -> it.addMapping(other, Optional.of("192.0.2.1"), 8_001));
+                session(it -> addMapping(it, other, Optional.of("192.0.2.1"), 8_001));
             }
             show("h2", "/");
             browser.awaitText(".map .title", "far4");

@@ -1,5 +1,6 @@
 package io.epmesh.daemon.dashboard;
 
+import static io.epmesh.daemon.SessionWrites.addMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.addon.relay.api.RelayClient;
@@ -273,7 +274,7 @@ class InteractionTest extends DashboardFixture {
     @Test
     void phone_cutsOffNoNameOrPort_andIpv6IsShort() throws Exception {
         try (MeshClient session = mesh.peer(0).session()) {
-            session.addMapping(LONG_NAME, Optional.of("2001:db8::17"), 25_672);
+            addMapping(session, LONG_NAME, Optional.of("2001:db8::17"), 25_672);
             browser.size(390, 844);
             browser.load(mesh.peer(1), "/names");
             for (String view : List.of("/names", "/mappings")) {

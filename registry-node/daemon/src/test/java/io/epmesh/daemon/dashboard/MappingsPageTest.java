@@ -1,5 +1,6 @@
 package io.epmesh.daemon.dashboard;
 
+import static io.epmesh.daemon.SessionWrites.addMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.config.ConfigurationKey;
@@ -66,7 +67,7 @@ class MappingsPageTest {
             assertThat(peer.get("/api/v1/mappings")).doesNotContain(NODE);
 
             try (MeshClient other = peer.session()) {
-                other.addMapping("b@here", Optional.empty(), 9003);
+                addMapping(other, "b@here", Optional.empty(), 9003);
             }
             awaitText(browser, "b@here");
             assertThat(browser.logEntries()).isEmpty();

@@ -1,6 +1,7 @@
 package io.epmesh.daemon.dashboard;
 
 import static io.epmesh.base.Polling.await;
+import static io.epmesh.daemon.SessionWrites.addMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.config.ConfigurationKey;
@@ -147,8 +148,8 @@ class NoticesTest extends DashboardFixture {
     void mappingNotes_missingFields_areNotShownAsUndefined() throws Exception {
         mesh.register("both@h1");
         try (MeshClient session = mesh.peerOf("h1").session()) {
-            session.addMapping("both@h1", Optional.of("127.0.0.1"), mesh.closedPort());
-            session.addMapping("plain@localhost", Optional.empty(), 9001);
+            addMapping(session, "both@h1", Optional.of("127.0.0.1"), mesh.closedPort());
+            addMapping(session, "plain@localhost", Optional.empty(), 9001);
             try {
                 browser.load(mesh.peerOf("h1"), "/mappings");
                 browser.awaitText("td.node", "plain@localhost");
@@ -180,7 +181,7 @@ class NoticesTest extends DashboardFixture {
 
     private static void map(RunningPeer peer, String node, int port) throws Exception {
         try (MeshClient session = peer.session()) {
-            session.addMapping(node, Optional.of("127.0.0.1"), port);
+            addMapping(session, node, Optional.of("127.0.0.1"), port);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.daemon.dashboard;
 
+import static io.epmesh.daemon.SessionWrites.addMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.config.ConfigurationKey;
@@ -35,8 +36,8 @@ class PlainMeshTest extends DashboardFixture {
             mesh.register(node);
         }
         try (MeshClient session = mesh.peer(0).session()) {
-            session.addMapping("db@h3", Optional.of("127.0.0.1"), mesh.closedPort());
-            session.addMapping(LONG, Optional.of("127.0.0.1"), mesh.closedPort());
+            addMapping(session, "db@h3", Optional.of("127.0.0.1"), mesh.closedPort());
+            addMapping(session, LONG, Optional.of("127.0.0.1"), mesh.closedPort());
         }
     }
 

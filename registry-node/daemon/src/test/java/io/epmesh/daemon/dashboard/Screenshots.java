@@ -1,6 +1,7 @@
 package io.epmesh.daemon.dashboard;
 
 import static io.epmesh.base.Polling.await;
+import static io.epmesh.daemon.SessionWrites.addMapping;
 
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.daemon.RunningPeer;
@@ -98,7 +99,7 @@ public final class Screenshots {
             for (String node : List.of("rabbit@h1", "rabbit@h2", "rabbit@h3", "web@h1", "web@h2")) {
                 mesh.register(node);
             }
-            session.addMapping("billing@h3", Optional.of("127.0.0.1"), mesh.closedPort());
+            addMapping(session, "billing@h3", Optional.of("127.0.0.1"), mesh.closedPort());
             browser.size(920, 465);
             browser.theme("light");
             browser.open("http://127.0.0.1:%d/".formatted(mesh.peer(0).httpPort()));
@@ -123,7 +124,7 @@ public final class Screenshots {
     /// Creates a conflict, and an orphaned node on a fourth host.
     private static void spoil(MeshOfThree mesh, int port) throws Exception {
         try (MeshClient session = mesh.peer(0).session()) {
-            session.addMapping("gateway@h1", Optional.of("192.0.2.7"), 9_001);
+            addMapping(session, "gateway@h1", Optional.of("192.0.2.7"), 9_001);
         }
         RunningPeer fourth = mesh.another("h4", Map.of());
         EpmdResult.OfAlive alive =

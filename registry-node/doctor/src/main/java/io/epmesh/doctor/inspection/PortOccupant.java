@@ -1,5 +1,6 @@
 package io.epmesh.doctor.inspection;
 
+import io.epmesh.api.config.ReportedSettings;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.Syntax;
 import io.epmesh.api.report.Status;
@@ -39,11 +40,7 @@ public sealed interface PortOccupant {
 
         /// The value of a key. Every peer sends all keys.
         public String value(String key) {
-            return settings.stream()
-                    .filter(setting -> setting.key().equals(key))
-                    .map(Setting::value)
-                    .findFirst()
-                    .orElse("");
+            return new ReportedSettings(settings).value(key);
         }
     }
 

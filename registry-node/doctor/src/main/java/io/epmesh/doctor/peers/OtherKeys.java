@@ -23,15 +23,15 @@ final class OtherKeys {
                 && host(peer).filter(status.network().otherKeys()::contains).isPresent();
     }
 
-    /// Reports non-members that use a different key. This is only a note, because any host can
-    /// connect with any key.
-    static void reportNonMembers(List<PeerEntry> members, Status status, CheckResults results) {
-        List<String> nonMembers = new ArrayList<>(status.network().otherKeys());
-        members.forEach(it -> host(it).ifPresent(nonMembers::remove));
-        if (!nonMembers.isEmpty()) {
+    /// Reports hosts outside the mesh that use a different key. This is only a note, because any
+    /// host can connect with any key.
+    static void reportStrangers(List<PeerEntry> peers, Status status, CheckResults results) {
+        List<String> strangers = new ArrayList<>(status.network().otherKeys());
+        peers.forEach(it -> host(it).ifPresent(strangers::remove));
+        if (!strangers.isEmpty()) {
             results.note(
                     "key",
-                    "a different key is in use at " + String.join(", ", nonMembers),
+                    "a different key is in use at " + String.join(", ", strangers),
                     "if that host belongs to this mesh, " + ADVICE);
         }
     }

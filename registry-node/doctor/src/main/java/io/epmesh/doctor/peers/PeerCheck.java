@@ -217,7 +217,7 @@ public record PeerCheck(Configuration configuration, Inspector inspector, CheckR
                 .filter(it -> it.state() == PeerEntry.State.UP)
                 .flatMap(it -> SoftwareVersion.tooOld(it.name(), it.version()).stream())
                 .forEach(it -> results.wrong("version", it, SoftwareVersion.UPGRADE_ADVICE));
-        OtherKeys.reportNonMembers(others, peer.status(), results);
+        OtherKeys.reportStrangers(others, peer.status(), results);
         DuplicateHostNames.check(peer.peers(), results);
         new PeerNetworks(inspector, results).check(peer.peers());
         peer.self()

@@ -7,7 +7,7 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.names.FullName;
+import io.epmesh.names.Hosts;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.EntryRank;
 import io.epmesh.names.NodeEntry.HostIs;
@@ -105,7 +105,7 @@ record EntryDecoder(
         return description != null
                 && (hosts.ofPeer(peer).filter(host -> host.has(address)).isPresent()
                         || description.otherAddresses().contains(address)
-                        || (peer.equals(self) && FullName.isLoopback(address)));
+                        || (peer.equals(self) && Hosts.isLoopback(address)));
     }
 
     /// Whether an entry is a registration of this peer, or a mapping for one of this host's names.

@@ -8,6 +8,7 @@ import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
+import io.epmesh.names.Hosts;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.HostIs;
@@ -86,13 +87,6 @@ public final class NameTable {
                 MappingIndex.EMPTY,
                 TreePSet.<PeerSortKey>empty(),
                 new Difference(List.of(), List.of(), List.of()));
-    }
-
-    /// The table of the next snapshot, if no remembered host is missing from it.
-    ///
-    /// @param changes how it differs from this table's
-    public NameTable next(Snapshot newer, Changes changes) {
-        return next(newer, changes, Set.of());
     }
 
     /// The table of the next snapshot.
@@ -535,7 +529,7 @@ public final class NameTable {
     }
 
     private boolean isHostOf(String host, Map.Entry<PeerId, PeerDescription> peer) {
-        return FullName.isLoopback(host)
+        return Hosts.isLoopback(host)
                 ? peer.getKey().equals(entries.self())
                 : peer.getValue().hosts().contains(host);
     }

@@ -258,7 +258,7 @@ class NameEventsTest {
         NodeMapping override =
                 new NodeMapping(
                         FullName.parse("m@h9"),
-                        new MappingValue(Optional.empty(), 3, true),
+                        new MappingValue(Optional.empty(), 3, true, false),
                         "10.0.0.9",
                         "h1",
                         Optional.empty());

@@ -139,7 +139,7 @@ class NameOwnershipTest {
         NodeMapping given =
                 new NodeMapping(
                         db,
-                        new MappingValue(Optional.of("10.0.0.9"), 9100, false),
+                        new MappingValue(Optional.of("10.0.0.9"), 9100, false, false),
                         "10.0.0.9",
                         "h1",
                         Optional.empty());

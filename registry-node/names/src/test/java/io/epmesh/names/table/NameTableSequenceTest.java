@@ -84,13 +84,14 @@ class NameTableSequenceTest {
                 new FollowedHost(
                         host,
                         Optional.of(id(peer)).filter(_ -> random.nextBoolean()),
+                        Optional.empty(),
                         Optional.empty());
         FullName node = new FullName("xa", "h" + (1 + random.nextInt(PEERS)));
         String address = "10.0.1." + random.nextInt(9);
         NodeMapping mapping =
                 new NodeMapping(
                         node,
-                        new MappingValue(Optional.empty(), 8001, false),
+                        new MappingValue(Optional.empty(), 8001, false, false),
                         address,
                         "h1",
                         Optional.of(followed));

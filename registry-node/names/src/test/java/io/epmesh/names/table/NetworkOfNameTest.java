@@ -61,7 +61,7 @@ class NetworkOfNameTest {
         NodeMapping mapping =
                 new NodeMapping(
                         FullName.parse("a@h2"),
-                        new MappingValue(Optional.of(mapped), 9100, false),
+                        new MappingValue(Optional.of(mapped), 9100, false, false),
                         mapped,
                         "h1",
                         Optional.empty());

@@ -3,8 +3,8 @@ package io.epmesh.addon.relay;
 import io.epmesh.addon.relay.api.CableList;
 import io.epmesh.addon.relay.api.CableSamples;
 import io.epmesh.addon.relay.api.Rules;
-import io.epmesh.addon.relay.api.SourceFinder;
 import io.epmesh.addon.relay.proxy.RelayLimits;
+import io.epmesh.addon.relay.proxy.Relays;
 import io.epmesh.addon.relay.rules.RuleId;
 import io.epmesh.addon.relay.rules.RuleRequest;
 import io.epmesh.addon.relay.rules.RuleResult;
@@ -51,7 +51,7 @@ public final class FakeRelayMesh extends FakeMesh implements Rules {
                                     configuration,
                                     Resolvers.host(new MeshState().own(1), _ -> Optional.empty())),
                             () -> history().table(),
-                            SourceFinder.NONE,
+                            Relays.NO_SOURCES,
                             RelayLimits.of(Deadlines.DEFAULT));
             return new RelaySessions(relay, this);
         } catch (ConfigurationException | IOException e) {

@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.epmesh.addon.relay.Route.ViaRelay;
 import io.epmesh.addon.relay.api.CableEntry;
 import io.epmesh.addon.relay.api.Endpoint;
-import io.epmesh.addon.relay.api.SourceFinder;
 import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.addon.relay.proxy.RelayLimits;
+import io.epmesh.addon.relay.proxy.Relays;
 import io.epmesh.addon.relay.proxy.Target;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
@@ -282,7 +282,7 @@ class PeerRelayTest {
                         key,
                         resolver,
                         () -> mesh.table(number),
-                        SourceFinder.NONE,
+                        Relays.NO_SOURCES,
                         RelayLimits.of(_ -> HANG));
         resolvers.put(number, relay.resolver());
         relay.start();

@@ -6,8 +6,8 @@ import static io.epmesh.core.local.Nodes.LOOPBACK;
 import static io.epmesh.core.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.addon.relay.api.SourceFinder;
 import io.epmesh.addon.relay.proxy.RelayLimits;
+import io.epmesh.addon.relay.proxy.Relays;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.HostAliases;
@@ -242,7 +242,7 @@ class RelayedLookupTest {
                         TrunkKey.of(Optional.empty()),
                         resolver,
                         () -> mesh.table(1),
-                        SourceFinder.NONE,
+                        Relays.NO_SOURCES,
                         RelayLimits.of(_ -> HANG));
         relay.start();
         directory =

@@ -39,11 +39,12 @@ class NodesByHostTest {
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(2, "10.0.0.2", "h2");
         mesh.register(1, MeshState.verified("app@web", 9000));
-        FollowedHost h2 = new FollowedHost("h2", Optional.empty(), Optional.empty());
+        FollowedHost h2 =
+                new FollowedHost("h2", Optional.empty(), Optional.empty(), Optional.empty());
         NodeMapping mapping =
                 new NodeMapping(
                         FullName.parse("app@web"),
-                        new MappingValue(Optional.empty(), 9100, false),
+                        new MappingValue(Optional.empty(), 9100, false, false),
                         "10.0.0.2",
                         "h1",
                         Optional.of(h2));

@@ -255,7 +255,7 @@ public record PeerMetrics(
         out.counter(
                         "epmesh_gossip_unsent_total",
                         "Gossip messages that could not be handed to the network.")
-                .sample(network.dropped());
+                .sample(network.counters().unsent());
         out.counter(
                         "epmesh_gossip_frames_dropped_total",
                         "Gossip frames that found no connection, or no room in its queue.")
@@ -269,7 +269,7 @@ public record PeerMetrics(
                         "Dials that were put off because this peer had dialled too often.")
                 .sample(network.counters().deferredDials());
         out.counter("epmesh_failed_joins_total", "Failed attempts to join the mesh.")
-                .sample(network.failedJoins());
+                .sample(network.counters().failedJoins());
         out.counter(
                         "epmesh_strangers_refused_total",
                         "Connections and frames on the gossip port that did not come from a peer.")

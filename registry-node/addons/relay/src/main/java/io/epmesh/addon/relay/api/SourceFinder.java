@@ -3,16 +3,12 @@ package io.epmesh.addon.relay.api;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /// Finds the node that opened a connection, if its first message does not name it. Called on the
 /// relay's thread: must return at once, and may answer on any thread.
 @FunctionalInterface
 public interface SourceFinder {
-    /// Never finds a node.
-    SourceFinder NONE = (_, _) -> CompletableFuture.completedFuture(Optional.empty());
-
     /// Looks for the node at the other end of a connection. The connection waits for the answer.
     ///
     /// @param client the node's end

@@ -14,7 +14,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.addon.relay.api.CableView;
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.addon.relay.api.Policy;
-import io.epmesh.addon.relay.api.SourceFinder;
 import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.base.network.PortRange;
@@ -51,7 +50,7 @@ class ChurnTest {
     @BeforeEach
     void join() throws Exception {
         target = Nodes.listening();
-        relay = Relays.start(Optional.empty(), SourceFinder.NONE);
+        relay = Relays.start(Optional.empty(), Relays.NO_SOURCES);
         ListenerSpec spec =
                 new ListenerSpec(
                         LOOPBACK,

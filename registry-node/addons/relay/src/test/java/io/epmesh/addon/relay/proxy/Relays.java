@@ -19,11 +19,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// Two relays, and a node that the first reaches directly or through the trunk of the second. Owned
 /// by the test's thread.
-final class Relays implements AutoCloseable {
+public final class Relays implements AutoCloseable {
+    /// Never finds a node.
+    public static final SourceFinder NO_SOURCES =
+            (_, _) -> CompletableFuture.completedFuture(Optional.empty());
+
     /// The two sockets of a cable that has passed the handshake check.
     record Ends(Socket source, Socket target) {}
 
@@ -51,8 +56,7 @@ final class Relays implements AutoCloseable {
             RelayLimits limits,
             Gatekeeper keeper)
             throws IOException {
-        return new Relay(
-                loop, trunk, tlsOf(trunk), TrunkVersions.OURS, limits, SourceFinder.NONE, keeper);
+        return new Relay(loop, trunk, tlsOf(trunk), TrunkVersions.OURS, limits, NO_SOURCES, keeper);
     }
 
     /// Starts a relay with the default limits and a stopped clock, so that no timeout expires.
@@ -78,13 +82,7 @@ final class Relays implements AutoCloseable {
             Gatekeeper keeper)
             throws IOException {
         return new Relay(
-                loop,
-                Optional.empty(),
-                () -> key,
-                TrunkVersions.OURS,
-                limits,
-                SourceFinder.NONE,
-                keeper);
+                loop, Optional.empty(), () -> key, TrunkVersions.OURS, limits, NO_SOURCES, keeper);
     }
 
     /// Lets time pass at both relays.

@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import io.epmesh.addon.relay.api.CableView;
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.addon.relay.api.Policy;
-import io.epmesh.addon.relay.api.SourceFinder;
 import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.addon.relay.rules.Bandwidth;
 import io.epmesh.addon.relay.rules.Effect;
@@ -79,7 +78,7 @@ class StreamTest {
         first =
                 span == Policy.Span.WHOLE
                         ? last
-                        : Relays.start(Optional.empty(), SourceFinder.NONE);
+                        : Relays.start(Optional.empty(), Relays.NO_SOURCES);
         destination =
                 span == Policy.Span.WHOLE
                         ? node
@@ -251,7 +250,7 @@ class StreamTest {
     @Test
     void resume_followsTheRulesOfTheOtherRelay() throws Exception {
         destination = new Target.ViaTrunk(last.trunkAddress().orElseThrow());
-        try (Relay other = Relays.start(Optional.empty(), SourceFinder.NONE)) {
+        try (Relay other = Relays.start(Optional.empty(), Relays.NO_SOURCES)) {
             applyPolicy(last, new Treatment(Effect.open(), Effect.stall()));
             assertThat(read(connect(other, ConnectMode.RESUME_STREAM), 100))
                     .isEqualTo("NOT_REACHED");

@@ -78,7 +78,7 @@ class TrunkTest {
         here =
                 Relays.start(
                         hereLoop, Optional.of(settings(key)), RelayLimits.DEFAULTS, Nodes.ANY_TLS);
-        there = Relays.start(Optional.of(settings(key)), SourceFinder.NONE);
+        there = Relays.start(Optional.of(settings(key)), Relays.NO_SOURCES);
     }
 
     @AfterEach
@@ -190,7 +190,7 @@ class TrunkTest {
 
     @Test
     void relay_withAnotherKey_isNotLetIn() throws Exception {
-        try (Relay foreign = Relays.start(Optional.of(settings(foreignKey)), SourceFinder.NONE)) {
+        try (Relay foreign = Relays.start(Optional.of(settings(foreignKey)), Relays.NO_SOURCES)) {
             ListenerSpec spec = spec(there, "b@h2");
             int port = ((OpenResult.Opened) get(foreign.open(spec))).port();
             try (Socket source = connect(port)) {
@@ -204,7 +204,7 @@ class TrunkTest {
 
     @Test
     void garbage_atAPortWithoutKey_isAnsweredAsMalformed() throws Exception {
-        try (Relay plain = Relays.start(Optional.of(plainSettings()), SourceFinder.NONE);
+        try (Relay plain = Relays.start(Optional.of(plainSettings()), Relays.NO_SOURCES);
                 Socket rawClient = connect(plain.trunkAddress().orElseThrow().getPort())) {
             send(rawClient, "GET / HTTP/1.1\r\n");
             assertThat(rawClient.getInputStream().read()).isEqualTo(TrunkAnswer.MALFORMED.code());
@@ -352,7 +352,7 @@ class TrunkTest {
     @Test
     void relay_ofAnotherMesh_isNotToldTheCables() throws Exception {
         join();
-        try (Relay foreign = Relays.start(Optional.of(settings(foreignKey)), SourceFinder.NONE)) {
+        try (Relay foreign = Relays.start(Optional.of(settings(foreignKey)), Relays.NO_SOURCES)) {
             assertThat(cablesOf(foreign, there)).isEmpty();
         }
     }
@@ -463,7 +463,7 @@ class TrunkTest {
                 settings.tls(),
                 versions,
                 RelayLimits.DEFAULTS,
-                SourceFinder.NONE,
+                Relays.NO_SOURCES,
                 Nodes.ANY_TLS);
     }
 
@@ -474,7 +474,7 @@ class TrunkTest {
                 Optional::empty,
                 versions,
                 RelayLimits.DEFAULTS,
-                SourceFinder.NONE,
+                Relays.NO_SOURCES,
                 Nodes.ANY_TLS);
     }
 
