@@ -80,13 +80,13 @@ in_mesh(Listing, _Facts) ->
 confirm({ok, _, _, Version} = Literal, #{route := Route, reach := Reach}) ->
     case Route() of
         {ok, {route, undefined}} -> error;
-        {ok, {route, {Address, Port}}} -> if_loopback(Reach({Address, Port, Version}));
-        {ok, {outage, _, {Address, Port}}} -> if_loopback(Reach({Address, Port, Version}));
+        {ok, {route, {Address, Port}}} -> only_loopback(Reach({Address, Port, Version}));
+        {ok, {outage, _, {Address, Port}}} -> only_loopback(Reach({Address, Port, Version}));
         {ok, {stream_route, {Address, Port}}} -> Reach({Address, Port, Version});
-        {error, _} -> if_loopback(Literal)
+        {error, _} -> only_loopback(Literal)
     end;
 confirm(_NoLoopbackName, _Facts) ->
     error.
 
-if_loopback({ok, Address, _, _} = Found) -> epmesh_this_host:is_loopback(Address) andalso Found;
-if_loopback(Error) -> Error.
+only_loopback({ok, Address, _, _} = Found) -> epmesh_this_host:is_loopback(Address) andalso Found;
+only_loopback(Error) -> Error.

@@ -113,16 +113,16 @@ is_relayed(Node, Port) ->
 listing(Node, Family) ->
     case entry(Node, infinity) of
         {ok, {_, _, _} = Listed} ->
-            listing(epmesh_doubt:settle(Listed, Family), Listed, epmesh_situation:relay());
+            settled(epmesh_doubt:settle(Listed, Family), Listed, epmesh_situation:relay());
         _UnknownOrError ->
             unlisted
     end.
 
 %% A relay knows only the route to the listed entry, so for another one its host's epmd is asked.
-listing(listed, Listed, Relay) -> {listed, Listed, Relay};
-listing({other, Other, _Address}, _Listed, none) -> {listed, Other, none};
-listing({other, _Other, Address}, _Listed, _Relay) -> {outside, {ok, Address}};
-listing({unlisted, Found}, _Listed, _Relay) -> {outside, Found}.
+settled(listed, Listed, Relay) -> {listed, Listed, Relay};
+settled({other, Other, _Address}, _Listed, none) -> {listed, Other, none};
+settled({other, _Other, Address}, _Listed, _Relay) -> {outside, {ok, Address}};
+settled({unlisted, Found}, _Listed, _Relay) -> {outside, Found}.
 
 %% A remote shell with a fixed port and a loopback target, such as app@127.0.0.1, wants whatever
 %% listens at that port, often through ssh. It must not reach a local node of that name instead.
@@ -174,9 +174,9 @@ address({outside, Found}, _Lookup, _Callback) ->
 address(unlisted, #{node := Node, host := Host, family := Family}, _Callback) ->
     resolve_unlisted(Node, Host, Family);
 address({on_loopback, Listed, Found}, #{family := Family}, _Callback) ->
-    check(Found, Listed, Family);
+    correct(Found, Listed, Family);
 address({listed, Listed, none}, #{family := Family}, _Callback) ->
-    check(listed_address(Listed, Family), Listed, Family);
+    correct(listed_address(Listed, Family), Listed, Family);
 address({listed, Listed, Relay}, #{node := Node, family := Family} = Lookup, Callback) ->
     Addresses = #{
         relay => Relay,
@@ -185,7 +185,7 @@ address({listed, Listed, Relay}, #{node := Node, family := Family} = Lookup, Cal
         reach => fun(Endpoint) -> reach(Endpoint, Family) end
     },
     case Callback(destination(Lookup, Addresses)) of
-        {dial, Found} -> check(Found, Listed, Family);
+        {dial, Found} -> correct(Found, Listed, Family);
         {relayed, Found} -> Found
     end;
 address(behind_peer, Lookup, Callback) ->
@@ -201,10 +201,10 @@ listed_address({_, Endpoint, Record}, Family) ->
         Found -> Found
     end.
 
-%% Corrects an address with the node's registered port. Any other port is a forwarded one.
-check({ok, _, Port, _} = Found, {_, {_, Port, _}, Record}, Family) ->
+%% Corrects an address only if it has the node's registered port. Any other is a forwarded one.
+correct({ok, _, Port, _} = Found, {_, {_, Port, _}, Record}, Family) ->
     direct(choose_network(Found, Record, Family), Record, Family);
-check(Found, _Listed, _Family) ->
+correct(Found, _Listed, _Family) ->
     Found.
 
 %% This node chooses among the entry's addresses, because it may resolve names differently from its
@@ -342,7 +342,7 @@ port_please(Name, Host, Timeout) ->
 port_in_mesh(Node, Name, Host, Timeout) ->
     case entry(Node, Timeout) of
         {ok, {_, _, _} = Listed} ->
-            case listing(epmesh_doubt:settle(Listed, inet), Listed, none) of
+            case settled(epmesh_doubt:settle(Listed, inet), Listed, none) of
                 {listed, {_, {Address, Port, Version}, Record}, none} ->
                     {port, epmesh_direct:port(Record, Address, Port), Version};
                 {outside, Found} ->
