@@ -16,12 +16,8 @@ public final class Deadlines {
     /// a peer.
     public static final String USUAL_FOR_CLIENT = "export ERL_ZFLAGS='%s'\n".formatted(OTHER_FLAGS);
 
-    /// Whether the usual deadlines apply. `bin/verify --long` sets properties such as
-    /// `epmesh.join.long`.
-    public static final boolean ARE_USUAL =
-            Timing.DECIDES
-                    || System.getProperties().stringPropertyNames().stream()
-                            .anyMatch(it -> it.matches("epmesh\\..*\\.long"));
+    /// Whether the usual deadlines apply.
+    public static final boolean ARE_USUAL = Timing.DECIDES || LongRun.IS_ON;
 
     private static final Map<String, String> LONG_TIMEOUTS =
             Map.of(
