@@ -60,7 +60,7 @@ final class Tour {
         List.of(h1, h2).forEach(it -> transcript.command(it.name() + "$", line));
         Node a = startNode("a@" + h1.name(), h1);
         Node b = startNode("b@" + h2.name(), h2);
-        showWhenMatching(h3, "epmesh names", a.name() + " .* live", b.name() + " .* live");
+        showCommand(h3, "epmesh names", a.name() + " .* live", b.name() + " .* live");
 
         transcript.heading(
                 "3. %s has no peer, no epmd and no DNS name. One add-node serves all."
@@ -77,7 +77,7 @@ final class Tour {
         transcript.heading("4. A peer is killed, and comes back with its names.");
         killPeer(h2);
         startPeers(List.of(h2));
-        showWhenMatching(
+        showCommand(
                 h2,
                 "epmesh names",
                 a.name() + " .* live",
@@ -86,6 +86,8 @@ final class Tour {
 
         transcript.heading("5. Any host can cut a connection, and fix it.");
         expectPong(a, b);
+        // The cut fails while h3 lists the restarted peer as silent or orphaned.
+        var _ = await(h3, "epmesh cables --format json", "silent\\W*$");
         showCommand(h3, "epmesh cut %s %s --reset".formatted(a.name(), b.name()));
         expectPang(a, b);
         showDiagnosis(h1, "epmesh doctor " + b.name(), "WRONG cut");
@@ -208,12 +210,6 @@ final class Tour {
         return ErlangNode.start(sandbox, host, name, line);
     }
 
-    private void showCommand(Host host, String line)
-            throws IOException, InterruptedException, DemoException {
-        transcript.command(host.name() + "$", line);
-        transcript.output(runChecked(host, line));
-    }
-
     /// Shows a command that fails, and checks that it names the reason.
     private void showDiagnosis(Host host, String line, String reason)
             throws IOException, InterruptedException, DemoException {
@@ -228,17 +224,21 @@ final class Tour {
     }
 
     /// Repeats a command until its output matches all patterns, then shows that output.
-    private void showWhenMatching(Host host, String line, String... patterns)
+    private void showCommand(Host host, String line, String... patterns)
             throws IOException, InterruptedException, DemoException {
         transcript.command(host.name() + "$", line);
+        transcript.output(await(host, line, patterns));
+    }
+
+    private String await(Host host, String line, String... patterns)
+            throws IOException, InterruptedException, DemoException {
         StepDeadline deadline = new StepDeadline();
         while (true) {
             String output = runChecked(host, line);
             List<String> missing = new ArrayList<>(List.of(patterns));
             missing.removeIf(it -> Pattern.compile(it).matcher(output).find());
             if (missing.isEmpty()) {
-                transcript.output(output);
-                return;
+                return output;
             }
             if (!deadline.pause()) {
                 throw new DemoException(
