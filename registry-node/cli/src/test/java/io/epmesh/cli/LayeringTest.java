@@ -12,6 +12,8 @@ class LayeringTest {
     private static final JavaClasses CLASSES =
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
+                    // After the phase package, the tests of other modules come as jars.
+                    .withImportOption(it -> !it.contains("-tests.jar"))
                     .importPackages("io.epmesh.cli", "io.epmesh.doctor");
 
     @Test
