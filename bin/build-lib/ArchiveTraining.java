@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /// Runs peers and commands through their usual work, and lists the classes that they load, for the
 /// class archives. It plays the nodes itself, because the image is built where there is no Erlang.
-/// The bytes are in docs/internals/epmd-protocol.md, mesh-protocol.md and relay.md.
+/// The bytes are in `RequestCodec`, and in mesh-protocol.md and relay.md of docs/internals.
 ///
 /// The arguments are the directory for `peer.classes` and `commands.classes`, the jar, and the
 /// command of the virtual machine.

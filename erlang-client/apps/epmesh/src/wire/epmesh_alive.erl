@@ -1,4 +1,4 @@
-%% Encodes and decodes EPMD's registration, see docs/internals/epmd-protocol.md.
+%% Encodes and decodes EPMD's registration, as the peer's RequestCodec describes it.
 -module(epmesh_alive).
 
 -export([request/1, request/2, replaceable/1, reply/1]).
