@@ -69,14 +69,16 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <byte-buddy.version>1.18.18</byte-buddy.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <commons-csv.version>1.14.1</commons-csv.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <postgresql.version>42.7.15</postgresql.version>
     <errorprone.version>2.54.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.3.1</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <kubernetes.version>27.0.1</kubernetes.version>
+    <kubernetes.version>28.0.0</kubernetes.version>
     <gson.version>2.15.0</gson.version>
     <gson-fire.version>1.9.0</gson-fire.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -86,7 +88,7 @@
     <junit.version>5.14.5</junit.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <selenium.version>4.55.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
     <surefire.version>3.7.0</surefire.version>
@@ -241,6 +243,17 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-csv</artifactId>
         <version>${commons-csv.version}</version>
+      </dependency>
+      <!-- The packages ship these two for commons-csv, which asks for older releases. -->
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons-codec.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>
@@ -479,7 +492,7 @@
             <dependency>
               <groupId>org.codehaus.mojo</groupId>
               <artifactId>extra-enforcer-rules</artifactId>
-              <version>1.14.0</version>
+              <version>1.15.0</version>
             </dependency>
           </dependencies>
         </plugin>
