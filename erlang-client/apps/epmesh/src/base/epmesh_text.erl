@@ -12,7 +12,7 @@
 full_name(Name, Host) ->
     case {to_binary(Name), to_binary(Host)} of
         {{ok, Short}, {ok, HostPart}} when Short =/= <<>>, HostPart =/= <<>> ->
-            {ok, <<Short/binary, $@, HostPart/binary>>};
+            {ok, iolist_to_binary([Short, $@, HostPart])};
         _ ->
             error
     end.
