@@ -4,6 +4,9 @@
 %% The proofs of the token hold for one connection only, so the proxy replaces them with its own.
 -module(epmdless_proxy).
 
+%% OTP 30 deprecates exit/2, but its replacement needs OTP 29.
+-compile({nowarn_deprecated_function, {erlang, exit, 2}}).
+
 -export([new/1, open/1, close/1]).
 
 new(To) ->

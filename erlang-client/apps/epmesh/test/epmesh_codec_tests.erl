@@ -267,7 +267,8 @@ bandwidthLimits_areRead_test() ->
     {_, _, {part, false, [{cut, Cut}, {cable, Cable}]}} = decoded("answer-cables-limit"),
     ?assertMatch(#{low_to_high := {slow, 0, 0}, bandwidth_low_to_high := 500000}, Cut),
     ?assertMatch(#{to_source := {slow, 0, 0}, bandwidth_to_source := 500000}, Cable),
-    ?assertNot(is_map_key(bandwidth_high_to_low, Cut) or is_map_key(bandwidth_to_target, Cable)).
+    ?assertNot(is_map_key(bandwidth_high_to_low, Cut)),
+    ?assertNot(is_map_key(bandwidth_to_target, Cable)).
 
 cables_areRead_test() ->
     {answer, ?ANSWERED, {part, true, [Cut, Cable, Silent]}} = decoded("answer-cables"),

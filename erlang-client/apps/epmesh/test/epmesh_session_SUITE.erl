@@ -1,6 +1,9 @@
 %% Tests the session against a scripted fake peer, which can misbehave on demand.
 -module(epmesh_session_SUITE).
 
+%% OTP 30 deprecates exit/2, but its replacement needs OTP 29.
+-compile({nowarn_deprecated_function, {erlang, exit, 2}}).
+
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
 -include("epmesh_test.hrl").

@@ -4,6 +4,9 @@
 %% net_ticktime is ten minutes here, so a nodedown that a test sees is not due to missing ticks.
 -module(epmesh_stream_SUITE).
 
+%% OTP 30 deprecates exit/2, but its replacement needs OTP 29.
+-compile({nowarn_deprecated_function, {erlang, exit, 2}}).
+
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
 -include("epmesh_test.hrl").

@@ -2,6 +2,9 @@
 %% inet:getaddr/3 and gen_tcp:connect/4, so the client passes no host name to those functions.
 -module(epmesh_resolver).
 
+%% OTP 30 deprecates exit/2, but its replacement needs OTP 29.
+-compile({nowarn_deprecated_function, {erlang, exit, 2}}).
+
 -export([address/3, addresses/3, connect/4, within/2, unless_slow/3, await/1, await/3]).
 
 -import(epmesh_times, [ms/1]).

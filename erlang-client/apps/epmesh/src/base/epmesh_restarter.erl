@@ -4,6 +4,9 @@
 %% the application with it, and so the node. A series of crashes is logged once.
 -module(epmesh_restarter).
 
+%% OTP 30 deprecates exit/2, but its replacement needs OTP 29.
+-compile({nowarn_deprecated_function, {erlang, exit, 2}}).
+
 -behaviour(gen_server).
 
 -export([child_spec/1, start_link/2, server/1, call/3, exit_quietly/1]).

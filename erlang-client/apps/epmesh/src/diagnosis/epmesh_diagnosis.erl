@@ -2,6 +2,9 @@
 %% order, with this node's epmd module and protocol, and stops at the first that fails.
 -module(epmesh_diagnosis).
 
+%% OTP 30 deprecates exit/2, but its replacement needs OTP 29.
+-compile({nowarn_deprecated_function, {erlang, exit, 2}}).
+
 -export([run/1, start/1, own_name_kind/0]).
 
 -export_type([result/0]).

@@ -58,7 +58,8 @@ shorts(Nodes) ->
 
 peer_of(Host, Peers) ->
     Own = epmesh_text:means_loopback(Host),
-    Known = [P || #{hosts := Hosts, self := Self} = P <- Peers, Own and Self or is_in(Host, Hosts)],
+    IsHost = fun(#{hosts := Hosts, self := Self}) -> Own andalso Self orelse is_in(Host, Hosts) end,
+    Known = lists:filter(IsHost, Peers),
     %% A host that was reinstalled has two peers, one of them dead.
     case [P || #{state := up} = P <- Known] ++ Known of
         [Peer | _] -> Peer;

@@ -4,6 +4,9 @@
 %% epmesh_redial_schedule for interrupted ones. Its client functions are in epmesh_streams_api.
 -module(epmesh_streams).
 
+%% OTP 30 deprecates exit/2, but its replacement needs OTP 29.
+-compile({nowarn_deprecated_function, {erlang, exit, 2}}).
+
 -behaviour(gen_server).
 
 -export([start_link/0]).
