@@ -92,19 +92,25 @@ public record Host(Entry entry, String name, String address, Path directory) {
     /// Sends JSON with PUT `/api/v1/` + `path` to the peer of this host, which must take it.
     public void put(String path, String json) {
         int length = json.getBytes(StandardCharsets.UTF_8).length;
-        String headers =
-                "X-Epmesh: 1\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n"
-                        .formatted(token(), length);
+        String headers = "X-Epmesh: 1\r\nContent-Length: %d\r\n".formatted(length);
+        // COMPAT(0.10.0): its peers write no token, and let root make changes.
+        if (Files.exists(tokenFile())) {
+            headers += "Authorization: Bearer %s\r\n".formatted(token());
+        }
         String _ = request("PUT /api/v1/" + path, headers, json);
     }
 
     /// The token that the peer of this host has written.
     public String token() {
         try {
-            return Files.readString(directory.resolve("data/operator")).strip();
+            return Files.readString(tokenFile()).strip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private Path tokenFile() {
+        return directory.resolve("data/operator");
     }
 
     private String request(String line, String headers, String content) {

@@ -23,8 +23,8 @@ record Judge(Oracles oracles, Map<Attempt, Outcome> ours) {
                 .toList();
     }
 
-    /// False if no version of epmesh could connect. Skipping such calls avoids most comparison runs
-    /// with the last release.
+    /// False if the call cannot or must not connect. Skipping such calls avoids most comparison
+    /// runs with the last release.
     private boolean isPossible(Attempt attempt) {
         Scene scene = oracles.scene();
         Call call = attempt.call();
@@ -37,7 +37,7 @@ record Judge(Oracles oracles, Map<Attempt, Outcome> ours) {
         }
         if (!call.isLocal()
                 && (scene.isOffline(scene.change().host(), call.round())
-                        || (target.isOnlyOnLoopback() && !scene.hasRelay()))) {
+                        || target.isOnlyOnLoopback())) {
             return false;
         }
         // An ordinary node asks the EPMD port at the address of the name, and dials that address.
@@ -67,6 +67,9 @@ record Judge(Oracles oracles, Map<Attempt, Outcome> ours) {
         }
         if (!outcome.isAnswerOf(attempt.call().target())) {
             return Optional.of("the target runs on h" + attempt.call().target().host());
+        }
+        if (!attempt.call().isLocal() && attempt.call().target().isOnlyOnLoopback()) {
+            return Optional.of("the target listens only on the loopback of another host");
         }
         return oracles.requiredNetwork(attempt)
                 .filter(it -> !outcome.network().equals(Optional.of(it)))

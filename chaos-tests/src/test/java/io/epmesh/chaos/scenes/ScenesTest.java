@@ -21,10 +21,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A differential test against plain Erlang and the last release. Wherever plain Erlang connects, a
 /// node of each [CallerMode] must connect at the first try and over the same network, unless an
-/// [Exemption] applies. No call may reach a node on another host than the target's, or leave the
-/// network that the target's name chooses. Every call that connects with the last release must
-/// connect too. When timing is tested, no call may take more than a second longer than with plain
-/// Erlang.
+/// [Exemption] applies. No call may reach a node on another host than the target's, reach another
+/// host's loopback, or leave the network that the target's name chooses. Every other call that
+/// connects with the last release must connect too. When timing is tested, no call may take more
+/// than a second longer than with plain Erlang.
 ///
 /// Each seed generates a [Scene], which is run with Erlang's epmd and then with this build. If
 /// `OLDER_PACKAGE` is set, the failed calls are repeated with that release.
