@@ -44,7 +44,7 @@ packages_tests() {
     packages_try docker "$root/packaging/test/docker" "$packages"
     packages_try compose "$root/packaging/test/compose" "$packages"
     deb=$(compgen -G "$packages/*.deb")
-    for name in deb releases stock rights units config-check install dependents cluster production tls contents; do
+    for name in deb releases stock rights units config-check install dependents cluster production upgrade tls contents; do
         if [[ $deb ]]; then
             packages_try "$name" "$root/packaging/test/$name" "$deb"
         else
