@@ -94,11 +94,7 @@ agree() {
     check "and ${2%% *} has it" is_whole "${2%% *}" "$2"
 }
 
-# Whether the running node has logged the text. A host keeps the machine's boot id through a reboot.
-logged() {
-    on "$1" journalctl -o cat "_SYSTEMD_INVOCATION_ID=$(on "$1" systemctl show -P InvocationID shop)" |
-        grep "$2"
-}
+logged() { on "$1" journalctl -b -u shop -o cat | grep -q "$2"; }
 
 # Whether the node has joined at its first start, and without a warning of the client.
 started_cleanly() { [[ $(on "$1" systemctl show -P NRestarts shop) == 0 ]] && ! logged "$1" 'epmesh: '; }
