@@ -8,7 +8,7 @@
 -export([peer_id/0, set_outage/1, outage/0, is_first_warning/1]).
 -export([set_current_generation/1, current_generation/0]).
 -export([set_stop_reason/1, stop_reason/0, peer_address/0, skip_peer/0, skipped_peers/0]).
--export([set_has_remote_peer/1, has_remote_peer/0]).
+-export([set_place/1, place/0]).
 -export([set_peers_on_host/1, peers_on_host/0, has_other_peers/0]).
 -export([set_may_register/1, may_register/0, set_timed_out/2, has_timed_out/2]).
 -export([set_host_addresses/3, host_addresses/2]).
@@ -140,15 +140,13 @@ set_peers_on_host(Peers) -> set(peers_on_host, Peers).
 -spec peers_on_host() -> [epmesh_connector:peer()].
 peers_on_host() -> get(peers_on_host, []).
 
-%% Whether EPMESH_PEER seems to name only other hosts. Written by epmesh_sup.
+%% Where the variables said that the peer is when the client started. Written by epmesh_sup.
 
--spec set_has_remote_peer(boolean()) -> ok.
-set_has_remote_peer(Has) -> set(has_remote_peer, Has).
+-spec set_place(epmesh_situation:place()) -> ok.
+set_place(Place) -> set(place, Place).
 
--spec has_remote_peer() -> boolean() | unknown.
-has_remote_peer() ->
-    Has = get(has_remote_peer, unknown),
-    Has =/= false andalso peers_on_host() =:= [] andalso Has.
+-spec place() -> epmesh_situation:place() | unknown.
+place() -> get(place, unknown).
 
 %% Whether the last peer that answered lets this node register. Written by epmesh_registration.
 

@@ -3,10 +3,10 @@
 %% asks DNS, which may hang while the peer is down.
 -module(epmesh_situation).
 
--export([facts/0, facts/1, fact/1, relay/0, detect_remote_peer/0, needs_peer/0, needs_peer/1]).
+-export([facts/0, facts/1, fact/1, relay/0, detect_place/0, needs_peer/0, needs_peer/1]).
 -export([is_tool/0, is_escript/0, is_users_escript/0]).
 
--export_type([facts/0, relay/0]).
+-export_type([facts/0, place/0, relay/0]).
 
 %% - shares_host: the peer has this node's addresses and its resolver.
 %% - shares_loopback: a connection to loopback reaches the nodes of the peer's host.
@@ -21,19 +21,16 @@
     registers := boolean(),
     dials_directly := boolean()
 }.
+-type place() :: local | remote | forwarded.
 -type relay() :: none | offered | required.
 
 -spec fact(fact()) -> boolean().
 fact(Name) -> map_get(Name, facts()).
 
 -spec facts() -> facts().
-facts() ->
-    case epmesh_self:is_forwarded() of
-        true -> facts(forwarded);
-        false -> facts(place(epmesh_shared_state:has_remote_peer()))
-    end.
+facts() -> facts(place(epmesh_shared_state:place())).
 
--spec facts(local | remote | forwarded) -> facts().
+-spec facts(place()) -> facts().
 facts(local) ->
     #{shares_host => true, shares_loopback => true, has_own_epmd => false, registers => true,
         dials_directly => true};
@@ -46,9 +43,13 @@ facts(forwarded) ->
     #{shares_host => false, shares_loopback => true, has_own_epmd => false, registers => false,
         dials_directly => false}.
 
-place(unknown) -> place(detect_remote_peer());
-place(true) -> remote;
-place(false) -> local.
+%% The client may have found a peer on this host, although EPMESH_PEER names only other hosts.
+place(unknown) -> place(detect_place());
+place(remote) -> remote_unless(epmesh_shared_state:peers_on_host() =/= []);
+place(Place) -> Place.
+
+remote_unless(_HasPeerOnHost = true) -> local;
+remote_unless(false) -> remote.
 
 %% What the last peer has said about its relay. If that is offered, the peer names a route for each
 %% connection. If it is required, that holds while the peer is down too: a direct connection would
@@ -61,12 +62,13 @@ relay() ->
         _ -> none
     end.
 
-%% Whether EPMESH_PEER seems to name only other hosts.
--spec detect_remote_peer() -> boolean().
-detect_remote_peer() ->
-    case {epmesh_self:is_forwarded(), epmesh_connector:peers()} of
-        {false, {ok, Peers}} -> not lists:any(fun epmesh_connector:is_on_this_host/1, Peers);
-        _ForwardedOrMalformed -> false
+%% Where the peer seems to be, by EPMESH_VIA and EPMESH_PEER.
+-spec detect_place() -> place().
+detect_place() ->
+    case epmesh_self:is_forwarded() orelse epmesh_connector:peers() of
+        true -> forwarded;
+        {ok, Peers} -> remote_unless(lists:any(fun epmesh_connector:is_on_this_host/1, Peers));
+        _Malformed -> local
     end.
 
 %% Whether this VM can connect to other nodes only through its peer.

@@ -13,8 +13,9 @@ start_link() ->
     supervisor:start_link({local, ?MODULE}, ?MODULE, []).
 
 init([]) ->
-    HasRemotePeer = epmesh_situation:detect_remote_peer(),
-    ok = epmesh_shared_state:set_has_remote_peer(HasRemotePeer),
+    Place = epmesh_situation:detect_place(),
+    ok = epmesh_shared_state:set_place(Place),
+    #{has_own_epmd := HasRemotePeer} = epmesh_situation:facts(Place),
     ok = epmesh_peer_choice:use_own([It || HasRemotePeer, It <- epmesh_own_peer:at_epmd_port()]),
     Servers =
         [Relay || {module, Relay} <- [code:ensure_loaded(epmesh_streams)]] ++
