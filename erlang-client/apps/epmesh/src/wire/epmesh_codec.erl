@@ -500,4 +500,5 @@ code(9) -> internal;
 code(10) -> busy;
 code(11) -> taken;
 code(12) -> limit;
+code(13) -> port_closed;
 code(Other) -> Other.

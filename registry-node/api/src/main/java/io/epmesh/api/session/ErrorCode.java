@@ -13,7 +13,8 @@ public enum ErrorCode {
     INTERNAL(9, false),
     BUSY(10, true),
     TAKEN(11, true),
-    LIMIT(12, true);
+    LIMIT(12, true),
+    PORT_CLOSED(13, true);
 
     private final int number;
     private final boolean definite;

@@ -209,9 +209,11 @@ public record RelaySessions(PeerRelay relay, Rules rules) implements SessionHook
                             Optional.of(Connected.PLAIN).filter(_ -> request.mode() != Mode.PLAIN));
             case STREAM -> call.encodeAnswer(number, Optional.of(Connected.STREAM));
             case ENDED -> call.encodeAnswer(number, Optional.of(Connected.ENDED));
-            case NOT_REACHED ->
+            case NOT_REACHED, PORT_CLOSED ->
                     Failure.of(
-                                    ErrorCode.REFUSED,
+                                    outcome == Handover.Outcome.PORT_CLOSED
+                                            ? ErrorCode.PORT_CLOSED
+                                            : ErrorCode.REFUSED,
                                     "the peer cannot connect to the node's port. Run "
                                             + ShellLine.advice("epmesh doctor", request.node())
                                             + " on the peer's host.")

@@ -40,6 +40,11 @@ final class Connector {
 
         /// The target could not be connected.
         void failed(Cable cable, TrunkAnswer why);
+
+        /// The target's relay runs and knows the node, but could not connect to its port.
+        default void refused(Cable cable) {
+            failed(cable, TrunkAnswer.NOT_REACHED);
+        }
     }
 
     /// The timeout for a stream port's answer. It is long enough for a busy node, but shorter than
@@ -288,9 +293,7 @@ final class Connector {
                 } else if (code != TrunkAnswer.JOINED.code()) {
                     bytes.release();
                     var _ = context.close();
-                    boolean hasEnded =
-                            mode == ConnectMode.RESUME_STREAM && code == TrunkAnswer.ENDED.code();
-                    fail(hasEnded ? TrunkAnswer.ENDED : TrunkAnswer.NOT_REACHED);
+                    notJoined(code);
                     return;
                 }
                 Channel channel = context.channel();
@@ -303,6 +306,17 @@ final class Connector {
                     bytes.release();
                 }
                 channel.pipeline().remove(this);
+            }
+
+            private void notJoined(byte code) {
+                if (mode == ConnectMode.RESUME_STREAM && code == TrunkAnswer.ENDED.code()) {
+                    fail(TrunkAnswer.ENDED);
+                } else if (mode != ConnectMode.OPEN_STREAM
+                        || code != TrunkAnswer.NOT_REACHED.code()) {
+                    fail(TrunkAnswer.NOT_REACHED);
+                } else if (!cable.isOver()) {
+                    listener.refused(cable);
+                }
             }
 
             @Override

@@ -47,7 +47,9 @@ public record Handover(
         /// The stream must not be resumed. The connection is closed after the reply.
         ENDED,
         /// The target could not be reached. The connection is closed after the reply.
-        NOT_REACHED
+        NOT_REACHED,
+        /// The same for a new stream if no peer is restarting, so the client need not try again.
+        PORT_CLOSED
     }
 
     public Handover {
@@ -96,7 +98,15 @@ public record Handover(
 
         @Override
         public void failed(Cable cable, TrunkAnswer why) {
-            Outcome outcome = why == TrunkAnswer.ENDED ? Outcome.ENDED : Outcome.NOT_REACHED;
+            closeWith(why == TrunkAnswer.ENDED ? Outcome.ENDED : Outcome.NOT_REACHED);
+        }
+
+        @Override
+        public void refused(Cable cable) {
+            closeWith(Outcome.PORT_CLOSED);
+        }
+
+        private void closeWith(Outcome outcome) {
             var _ = channel.writeAndFlush(bytes(outcome)).addListener(ChannelFutureListener.CLOSE);
         }
     }

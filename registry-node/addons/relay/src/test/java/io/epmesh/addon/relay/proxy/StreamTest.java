@@ -248,6 +248,21 @@ class StreamTest {
     }
 
     @Test
+    void open_closedPortBehindARunningRelay_differsFromARelayThatIsDown() throws Exception {
+        destination = new Target.ViaTrunk(last.trunkAddress().orElseThrow());
+        distribution.close();
+        streams.close();
+        try (Relay other = Relays.start(Optional.empty(), Relays.NO_SOURCES)) {
+            assertThat(read(connect(other, ConnectMode.OPEN_STREAM), 100)).isEqualTo("PORT_CLOSED");
+            assertThat(read(connect(other, ConnectMode.RESUME_STREAM), 100))
+                    .isEqualTo("NOT_REACHED");
+
+            destination = new Target.ViaTrunk(Nodes.address(distribution));
+            assertThat(read(connect(other, ConnectMode.OPEN_STREAM), 100)).isEqualTo("NOT_REACHED");
+        }
+    }
+
+    @Test
     void resume_followsTheRulesOfTheOtherRelay() throws Exception {
         destination = new Target.ViaTrunk(last.trunkAddress().orElseThrow());
         try (Relay other = Relays.start(Optional.empty(), Relays.NO_SOURCES)) {
