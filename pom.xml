@@ -43,10 +43,10 @@
 
   <properties>
     <!-- The version of all parts. bin/version changes it, with its copies and the date below. -->
-    <revision>0.10.0</revision>
+    <revision>0.11.0</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-10T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Comments must be well-formed, but none is required: most would only repeat a signature. -->
     <doclint>all/protected,-missing</doclint>

@@ -9,7 +9,7 @@
   <version>1</version>
 
   <properties>
-    <epmesh.version>0.10.0</epmesh.version>
+    <epmesh.version>0.11.0</epmesh.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

@@ -50,7 +50,7 @@ spec:
       initContainers:
         # A new directory on the host belongs to root.
         - name: own-data
-          image: "registry.example.org/epmesh:0.10.0"
+          image: "registry.example.org/epmesh:0.11.0"
           imagePullPolicy: IfNotPresent
           command: [chown, "4369:4369", /var/lib/epmesh]
           securityContext:
@@ -66,7 +66,7 @@ spec:
             - {name: data, mountPath: /var/lib/epmesh}
       containers:
         - name: epmesh
-          image: "registry.example.org/epmesh:0.10.0"
+          image: "registry.example.org/epmesh:0.11.0"
           imagePullPolicy: IfNotPresent
           args: [start]
           env:

@@ -31,7 +31,7 @@ spec:
         - {name: epmesh-client, emptyDir: {}}
       initContainers:
         - name: epmesh-client
-          image: registry.example.org/epmesh:0.10.0
+          image: registry.example.org/epmesh:0.11.0
           command: [epmesh-offer-client]
           volumeMounts:
             - {name: epmesh-client, mountPath: /epmesh}

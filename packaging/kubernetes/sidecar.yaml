@@ -40,7 +40,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: epmesh
-          image: registry.example.org/epmesh:0.10.0
+          image: registry.example.org/epmesh:0.11.0
           restartPolicy: Always
           args: [start]
           env:
