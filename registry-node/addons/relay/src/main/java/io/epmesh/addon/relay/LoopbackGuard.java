@@ -6,11 +6,12 @@ import io.epmesh.names.FullName;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Keeps other hosts and containers away from nodes that listen only on loopback, as they would be
 /// without a relay.
@@ -20,15 +21,25 @@ record LoopbackGuard(List<String> meshHosts) {
     private static final boolean IS_LINUX = System.getProperty("os.name", "").equals("Linux");
 
     /// Replaces the loopback addresses of a node with other addresses of this host, at which it is
-    /// reached if it listens on all. Empty if there are none.
+    /// reached if it listens on all. Empty if there are none. The order stays as it is, because a
+    /// later address may be that of a NAT, and lead elsewhere.
     Optional<Target.Direct> fromOutside(FullName node, Target.Direct place) {
         if (meshHosts.contains(node.host())
                 || place.addresses().stream().noneMatch(LoopbackGuard::isLoopback)) {
             return Optional.of(place);
         }
+        List<InetSocketAddress> substitutes = substitutes(place);
+        List<InetSocketAddress> all =
+                place.addresses().stream()
+                        .flatMap(it -> isLoopback(it) ? substitutes.stream() : Stream.of(it))
+                        .distinct()
+                        .toList();
+        return all.isEmpty() ? Optional.empty() : Optional.of(new Target.Direct(all));
+    }
+
+    private static List<InetSocketAddress> substitutes(Target.Direct place) {
         int port = place.addresses().getFirst().getPort();
-        Set<InetSocketAddress> others = new LinkedHashSet<>(place.addresses());
-        others.removeIf(LoopbackGuard::isLoopback);
+        List<InetSocketAddress> others = new ArrayList<>();
         if (IS_LINUX
                 && place.addresses().stream()
                         .anyMatch(it -> it.getAddress() instanceof Inet4Address)) {
@@ -40,9 +51,7 @@ record LoopbackGuard(List<String> meshHosts) {
                 others.add(new InetSocketAddress(own, port));
             }
         }
-        return others.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Target.Direct(List.copyOf(others)));
+        return others;
     }
 
     /// Applies [#fromOutside(FullName, Target.Direct)] if this relay dials the node itself.
