@@ -140,7 +140,7 @@ set_peers_on_host(Peers) -> set(peers_on_host, Peers).
 -spec peers_on_host() -> [epmesh_connector:peer()].
 peers_on_host() -> get(peers_on_host, []).
 
-%% Where the variables said that the peer is when the client started. Written by epmesh_sup.
+%% Where the peer is, by EPMESH_VIA and EPMESH_PEER at the client's start. Written by epmesh_sup.
 
 -spec set_place(epmesh_situation:place()) -> ok.
 set_place(Place) -> set(place, Place).

@@ -48,7 +48,7 @@ public record Handover(
         ENDED,
         /// The target could not be reached. The connection is closed after the reply.
         NOT_REACHED,
-        /// The same for a new stream if no peer is restarting, so the client need not try again.
+        /// The target's relay runs, but could not open a new stream. The client need not try again.
         PORT_CLOSED
     }
 
