@@ -37,7 +37,7 @@ held() ->
 
 timed_out() ->
     Asked = add(first, ?NAMES, epmesh_requests:new()),
-    TimedOut = epmesh_requests:timeout(make_ref(), {request, 1}, Asked),
+    {[], TimedOut} = epmesh_requests:timeout(make_ref(), {request, 1}, Asked),
     {Frames, _} = epmesh_requests:opened(false, TimedOut),
     ?assertEqual([watch(2)], Frames),
     ?assertEqual([{first, {error, timeout}}], replies()).

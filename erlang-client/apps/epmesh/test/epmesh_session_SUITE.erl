@@ -18,6 +18,7 @@ all() ->
         lookup_peerHasNotJoined_keepsTheCachedMapping,
         lookup_peerHangs_usesTheCachedMappingWithoutAsking,
         reconnect_resumesTheWatch,
+        restart_peerJoinsLate_keepsTheNamesUntilThen,
         registration_isRenewedWithCreationAndSecret,
         registration_taken_isRefusedAtBootAndRetriedLater,
         registration_peerFreezes_keepsItsSessionOpen,
@@ -93,6 +94,18 @@ lookup_peerHangs_usesTheCachedMappingWithoutAsking(_Config) ->
     ok = sys:suspend(epmesh_session),
     ?assertEqual({port, 4000, 6}, epmesh_epmd:port_please("m", "10.9.9.9")),
     ok = sys:resume(epmesh_session).
+
+restart_peerJoinsLate_keepsTheNamesUntilThen(_Config) ->
+    hang_up(with_mapping()),
+    epmesh_world:set_timeouts(#{joining => ?SHORT}),
+    Again = welcomed(),
+    snapshot(Again, watched(Again), [<<"b@h">>]),
+    {First, _} = request(Again, _Readiness = 13),
+    answer(Again, First, 141, [_NotJoined = 0]),
+    {Second, _} = request(Again, 13),
+    ?assertNotEqual(undefined, epmesh_names:endpoint(<<"m@10.9.9.9">>)),
+    answer(Again, Second, 141, [1]),
+    epmesh_world:until(fun() -> epmesh_names:matching([<<"*">>]) =:= [<<"b@h">>] end).
 
 with_mapping() ->
     Peer = welcomed(),

@@ -67,7 +67,10 @@ joining() ->
     {[], Other} = deliver(?ALL, snapshot(false, {2, 1}, [<<"b@h">>]), Watches),
     ?assertEqual([<<"a@h">>, <<"b@h">>], known()),
     {[], Joined} = deliver(?ALL, added({2, 2}, [<<"c@h">>]), Other),
-    _ = epmesh_watch:joined(2, Joined),
+    {[], Early} = update(epmesh_watch:check_join(1, epmesh_watch:joined(Joined))),
+    {[readiness], Asked} = update(epmesh_watch:check_join(2, Early)),
+    ?assertEqual([<<"a@h">>, <<"b@h">>, <<"c@h">>], known()),
+    ?assertMatch({[], _}, update(epmesh_watch:check_join(2, epmesh_watch:joined(Asked)))),
     ?assertEqual([<<"b@h">>, <<"c@h">>], known()).
 
 resumes() ->

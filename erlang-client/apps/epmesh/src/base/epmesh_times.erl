@@ -71,8 +71,8 @@ default(other_peers) -> {limit, 1000};
 default(silent_peer) -> {limit, 60000};
 %% Timeout for a request to the peer that a program or person waits for.
 default(request) -> {limit, 5000};
-%% How long cached names are kept after the peer has restarted, since it may not know them until it
-%% has joined the mesh.
+%% After a restart of the peer, cached names are kept for this long, and until it has joined the
+%% mesh. It is also the interval between checks of that.
 default(joining) -> {limit, 5000};
 %% The minimum interval between repeats of the warning that the peer's data may be stale.
 default(repeat_warning) -> {pause, 10000};

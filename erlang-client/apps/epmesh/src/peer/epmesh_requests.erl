@@ -93,19 +93,19 @@ send_for_watch(Request, #requests{next = Number, watch = Before} = Requests) ->
     Watch =
         case Request of
             {watch, Pattern, _Since} -> epmesh_watch:begun(Number, Pattern, Before);
-            {unwatch, _} -> Before
+            _ -> Before
         end,
     {epmesh_codec:request(Number, Request), Requests#requests{next = next(Number), watch = Watch}}.
 
--spec timeout(Timer :: reference(), Event :: term(), requests()) -> requests().
+-spec timeout(Timer :: reference(), Event :: term(), requests()) -> sending().
 timeout(_Timer, {request, Number}, Requests) ->
-    answer(Number, {error, timeout}, Requests);
-timeout(_Timer, {joined, Run}, #requests{watch = Watch} = Requests) ->
-    Requests#requests{watch = epmesh_watch:joined(Run, Watch)};
+    {[], answer(Number, {error, timeout}, Requests)};
+timeout(_Timer, {check_join, Run}, #requests{watch = Watch} = Requests) ->
+    update(Requests#requests{watch = epmesh_watch:check_join(Run, Watch)});
 timeout(Timer, forget, #requests{forget = Timer, watch = Watch} = Requests) ->
-    Requests#requests{forget = undefined, watch = epmesh_watch:forget(Watch)};
+    {[], Requests#requests{forget = undefined, watch = epmesh_watch:forget(Watch)}};
 timeout(_Timer, _Outdated, Requests) ->
-    Requests.
+    {[], Requests}.
 
 %% Handles a message from the peer with the id Peer.
 -spec received(Message :: term(), Peer :: binary(), requests()) -> sending().
@@ -118,6 +118,8 @@ received({answer, Number, {found, {Node, _, _} = Found}}, Peer, Requests) ->
     [Entry] = from_here([Found], Peer),
     Watch = epmesh_watch:found(Node, Requests#requests.watch),
     update(answer(Number, {found, Entry}, Requests#requests{watch = Watch}));
+received({answer, Number, {joined, true} = Answer}, _Peer, #requests{watch = Watch} = Requests) ->
+    {[], answer(Number, Answer, Requests#requests{watch = epmesh_watch:joined(Watch)})};
 received({answer, Number, Answer}, _Peer, Requests) ->
     {[], answer(Number, Answer, Requests)};
 received({error, Number, Code, Text}, _Peer, #requests{watch = Watch} = Requests) ->

@@ -229,8 +229,8 @@ handle({call, From}, info, State, #data{welcome = Welcome} = Data) ->
 handle(cast, announce, State, Data) ->
     ok = announce(State, Data),
     keep_state_and_data;
-handle(info, {timeout, Timer, Event}, _State, #data{requests = Requests} = Data) ->
-    {keep_state, Data#data{requests = epmesh_requests:timeout(Timer, Event, Requests)}};
+handle(info, {timeout, Timer, Event}, State, Data) ->
+    send(epmesh_requests:timeout(Timer, Event, Data#data.requests), State, Data);
 handle(Type, Event, {down, _} = State, Data) ->
     down(Type, Event, State, Data);
 handle(Type, Event, {connecting, _} = State, Data) ->

@@ -8,7 +8,7 @@
 -module(epmesh_watch).
 
 -export([new/0, opened/2, closed/1, update/1, begun/3, watched/3, failed/2, found/2]).
--export([subscribe/3, joined/2, forget/1, kind/1, is_complete/2, is_current/1]).
+-export([subscribe/3, check_join/2, joined/1, forget/1, kind/1, is_complete/2, is_current/1]).
 
 -export_type([watches/0]).
 
@@ -48,7 +48,8 @@
     generation = 0 :: non_neg_integer(),
     %% Identifies the start of the peer. A restarted peer may lack names until it has joined.
     run :: integer() | undefined,
-    is_joining = false :: boolean()
+    %% How far the check of whether it has joined has come.
+    join = done :: waiting | due | asked | done
 }).
 
 -opaque watches() :: #watches{}.
@@ -129,10 +130,13 @@ found(Node, #watches{by_pattern = All, looked_up = Before} = Watches) ->
         false -> Watches#watches{looked_up = lists:sublist([Node | Before], ?MAX_WATCHES)}
     end.
 
-%% Returns the requests that end and begin watches. Call begun/3 for each that begins one.
+%% Returns the requests that are due. Call begun/3 for each that begins a watch.
 -spec update(watches()) -> {[epmesh_codec:request()], watches()}.
 update(#watches{link = Link} = Watches) when Link =/= open ->
     {[], release(Watches)};
+update(#watches{join = due} = Before) ->
+    {Requests, Watches} = update(check_later(Before#watches{join = asked})),
+    {Requests ++ [readiness], Watches};
 update(#watches{by_pattern = Before} = Watches) ->
     Wanted = wanted(Watches),
     Ended = maps:without(Wanted, Before),
@@ -215,15 +219,26 @@ complete(Pattern, Version, #watch{phase = Phase, since = Since} = Watch, Generat
 with_run(Run, #watches{run = Before} = Watches) when Before =:= undefined; Before =:= Run ->
     Watches#watches{run = Run};
 with_run(Run, Watches) ->
-    _ = erlang:start_timer(ms(joining), self(), {joined, Run}),
-    Watches#watches{run = Run, is_joining = true}.
+    check_later(Watches#watches{run = Run, join = waiting}).
 
-%% A restarted peer has had time to join the mesh, so the names that it still lacks are gone.
--spec joined(Run :: integer(), watches()) -> watches().
-joined(Run, #watches{run = Run} = Watches) -> sweep(Watches#watches{is_joining = false});
-joined(_EarlierRun, Watches) -> Watches.
+check_later(#watches{run = Run} = Watches) ->
+    _ = erlang:start_timer(ms(joining), self(), {check_join, Run}),
+    Watches.
 
-sweep(#watches{is_joining = true} = Watches) ->
+%% The nodes of a restarted peer's host have had time to register again. The names of other hosts
+%% can take much longer on a slow link, so the next update asks the peer whether it has joined.
+-spec check_join(Run :: integer(), watches()) -> watches().
+check_join(Run, #watches{run = Run, join = Join} = Watches) when Join =/= done ->
+    Watches#watches{join = due};
+check_join(_Run, Watches) ->
+    Watches.
+
+%% The peer has answered that it has joined the mesh, so the names that it still lacks are gone.
+-spec joined(watches()) -> watches().
+joined(#watches{join = asked} = Watches) -> sweep(Watches#watches{join = done});
+joined(Watches) -> Watches.
+
+sweep(#watches{join = Join} = Watches) when Join =/= done ->
     Watches;
 sweep(#watches{by_pattern = All} = Watches) ->
     Watches#watches{by_pattern = maps:map(fun sweep/2, All)}.
