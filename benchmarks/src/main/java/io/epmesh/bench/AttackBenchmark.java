@@ -96,7 +96,7 @@ public final class AttackBenchmark {
         try (NameServer server = NameServer.start(command(attack, name, port), port, log(port))) {
             server.register(NAMES);
             if (attack.then() == Attack.Then.LEAVE_UNREAD) {
-                server.map(MAPPINGS);
+                server.map(MAPPINGS, epmesh.toString(), directory);
             }
             LocalClient client = new LocalClient(port, NAMES);
             for (int i = 0; i < WARM_UP_LOOKUPS; i++) {

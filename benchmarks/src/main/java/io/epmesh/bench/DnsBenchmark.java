@@ -77,7 +77,7 @@ public final class DnsBenchmark {
                                 "-d -C /dev/null -R -h -p %d -H %s"
                                         .formatted(DNSMASQ_PORT, hosts));
                 NameServer peer = peer(EPMD_PORT, "127.0.0.1:" + PEER_PORT)) {
-            peer.map(count);
+            peer.map(count, epmesh, directory);
             var _ = rate(DNSMASQ_PORT, WARM_UP) + rate(PEER_PORT, WARM_UP);
             int[] ports = {DNSMASQ_PORT, PEER_PORT};
             double[][] rates = new double[2][pairs];

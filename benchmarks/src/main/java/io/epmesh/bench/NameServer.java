@@ -1,11 +1,9 @@
 package io.epmesh.bench;
 
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,8 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /// A server under load: its process, and the connections of its names and idle clients. Used by one
 /// thread.
@@ -116,19 +114,16 @@ final class NameServer implements AutoCloseable {
 
     /// Adds mappings to a peer.
     ///
-    /// @throws IOException if it closes the session before all are answered
-    void map(int count) throws IOException {
-        try (SocketChannel session = connect()) {
-            // The peer stops reading while its answers are not read, so another thread writes.
-            Thread.ofPlatform()
-                    .name("mappings")
-                    .start(new FutureTask<>(() -> session.write(SessionFrames.addMappings(count))));
-            DataInputStream in = new DataInputStream(Channels.newInputStream(session));
-            // The extra frame is the session's welcome message.
-            for (int answers = 0; answers <= count; answers++) {
-                in.skipNBytes(in.readInt());
-            }
-        }
+    /// @param epmesh the program
+    /// @param directory gets the list of the mappings
+    /// @throws IOException if the peer refuses one
+    void map(int count, String epmesh, Path directory) throws IOException, InterruptedException {
+        List<String> lines =
+                IntStream.range(0, count)
+                        .mapToObj("mapped%05d@elsewhere 192.0.2.1:9000"::formatted)
+                        .toList();
+        String list = Files.write(directory.resolve("mappings"), lines).toString();
+        Machine.run(List.of(epmesh, "mappings", "import", "--epmd-port=" + port, list));
     }
 
     /// Opens connections that stay idle.

@@ -1,16 +1,13 @@
 package io.epmesh.bench;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 
 /// Frames of the mesh session that benchmarks send to peers; `docs/internals/mesh-protocol.md` has
 /// their fields.
 final class SessionFrames {
     private static final byte MAPPINGS = 4;
-    private static final byte ADD_MAPPING = 5;
     private static final byte WATCH = 32;
     private static final byte[] HELLO = {0, 13, 77, 0, 1, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0};
-    private static final String HOST = "192.0.2.1";
 
     private SessionFrames() {}
 
@@ -24,20 +21,6 @@ final class SessionFrames {
         ByteBuffer all = opening(times * 9);
         for (int i = 0; i < times; i++) {
             all.put(frame(MAPPINGS));
-        }
-        return all.flip();
-    }
-
-    /// Opens a session and adds mappings. After the welcome, each gets an answer of 9 bytes.
-    static ByteBuffer addMappings(int count) {
-        ByteBuffer all = opening(count * 64);
-        for (int i = 0; i < count; i++) {
-            byte[] node = "mapped%05d@elsewhere".formatted(i).getBytes(StandardCharsets.US_ASCII);
-            byte[] host = HOST.getBytes(StandardCharsets.US_ASCII);
-            ByteBuffer body = ByteBuffer.allocate(7 + node.length + host.length);
-            body.putShort((short) node.length).put(node);
-            body.put((byte) 1).putShort((short) host.length).put(host).putShort((short) 9_000);
-            all.put(frame(ADD_MAPPING, body.array()));
         }
         return all.flip();
     }
