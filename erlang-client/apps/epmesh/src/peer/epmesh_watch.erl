@@ -48,7 +48,8 @@
     generation = 0 :: non_neg_integer(),
     %% Identifies the start of the peer. A restarted peer may lack names until it has joined.
     run :: integer() | undefined,
-    %% How far the check of whether it has joined has come.
+    %% Whether the peer has joined. waiting: too early to ask. due: the next update asks the peer.
+    %% asked: it has not said yes yet. done: names that it lacks may be dropped.
     join = done :: waiting | due | asked | done
 }).
 
